@@ -28,7 +28,7 @@ async function run(argv: readonly string[]): Promise<void> {
   const args = readArguments(argv);
   const { instead, page } = args;
   if (instead === 'version') process.stdout.write(`${packageJson.version}\n`);
-  else if (instead === 'help') process.stdout.write((await import('./commands/help.ts')).helpOf(page));
+  else if (instead === 'help') process.stdout.write((await import('./commands/help.ts')).formatHelp(page));
   else await (await import('./commands/main.ts')).main(args);
 }
 

@@ -1,6 +1,6 @@
 import { keyLabel } from '../../source/domain/own-keys.ts';
 import type { Binding } from '../../source/ui/core/screen.ts';
-import { groups, groupsOf } from '../../source/ui/help/key-words.ts';
+import { getKeyGroups, groups } from '../../source/ui/help/key-words.ts';
 import { bindings } from '../../source/ui/keys/keymap.ts';
 
 /** Only here are the fixed keys listed, too. Elsewhere they are Enter, Esc, digits and arrows, which the footer explains. */
@@ -21,7 +21,7 @@ export function keyReference(): string {
     const screen = group.startsWith('deploy:') ? 'deploy' : 'cluster';
     const id = ({ name, keys }: Binding): string => `${screen} ${name ?? group} ${keys[0]}`;
     const all = bindings.filter(
-      (binding) => (binding.name || complete.includes(group)) && groupsOf(binding).some((one) => one === group),
+      (binding) => (binding.name || complete.includes(group)) && getKeyGroups(binding).some((one) => one === group),
     );
     const shared = all
       .filter((binding) => listed.has(id(binding)))

@@ -7,7 +7,7 @@ import { commands } from './all.ts';
 import { type AnyCommand, type HelpPage, type Values, withSubcommands } from './command.ts';
 import { findFirstPositionalIndex, parseOptions, parseUnfinished, respell, type sharedOptions } from './options.ts';
 import { aliasFor, commandHint, explainedBy } from './other-names.ts';
-import { listOf, oneOf, pointingToHelp, usage } from './usage.ts';
+import { parseOptionChoice, pointingToHelp, splitCommaLists, usage } from './usage.ts';
 import { view } from './view/command.ts';
 
 type Shared = Values<typeof sharedOptions>;
@@ -23,7 +23,7 @@ export interface Arguments {
   readonly instead: 'help' | 'version' | null;
 }
 
-function demoOf(name: string | undefined): Demo | null {
+function parseDemoOption(name: string | undefined): Demo | null {
   if (name === undefined) return null;
   if (name.includes('/') || name.endsWith('.json')) return { snapshot: name };
   const known = demoNames.find((candidate) => candidate === name);
@@ -45,7 +45,7 @@ function parseFramesPerSecond(text: string | undefined): number {
 
 const names = commands.map(({ name }) => name);
 
-function commandOf([name]: readonly string[]): AnyCommand {
+function findCommand([name]: readonly string[]): AnyCommand {
   if (name === undefined) return view;
   const known = commands.find((one) => one.name === name);
   if (known) return known;
@@ -68,26 +68,26 @@ function refuseOnce({ name, refusesOnce = 'it always prints once and exits' }: A
   if (refusesOnce !== null) throw usage(`--once does not work with ${name}: ${refusesOnce}`);
 }
 
-function flagsOf(values: Shared, command: AnyCommand): Flags {
+function toConfigFlags(values: Shared, command: AnyCommand): Flags {
   return {
     config: values.config,
     talosconfig: values.talosconfig,
     context: values.context,
-    nodes: command.checksAllNodes ? undefined : listOf(values.nodes),
-    endpoints: listOf(values.endpoints),
+    nodes: command.checksAllNodes ? undefined : splitCommaLists(values.nodes),
+    endpoints: splitCommaLists(values.endpoints),
     talosctl: values.talosctl,
     readOnly: values['read-only'],
     jump: values.jump,
-    jumpMode: oneOf('jump-mode', values['jump-mode'], jumpModes) ?? undefined,
+    jumpMode: parseOptionChoice('jump-mode', values['jump-mode'], jumpModes) ?? undefined,
     folder: values.folder,
   };
 }
 
-function programOf(values: Shared, command: AnyCommand): ProgramOptions {
-  const demo = demoOf(values.demo);
+function toProgramOptions(values: Shared, command: AnyCommand): ProgramOptions {
+  const demo = parseDemoOption(values.demo);
   if (values.fault && !demo) throw usage('--fault works only with --demo');
   return {
-    flags: flagsOf(values, command),
+    flags: toConfigFlags(values, command),
     framesPerSecond: parseFramesPerSecond(values.fps),
     once: values.once === true || values.json === true,
     json: values.json === true,
@@ -112,7 +112,7 @@ function withoutAliases(argv: readonly string[]): readonly string[] {
 
 const helpPages = commands.flatMap(withSubcommands);
 
-function pageOf([first = '', second]: readonly string[]): HelpPage | null {
+function findHelpPage([first = '', second]: readonly string[]): HelpPage | null {
   const named = (name: string | null) => helpPages.find((page) => page.name === name);
   return named(`${first} ${second}`) ?? named(first) ?? named(explainedBy(first)) ?? null;
 }
@@ -123,20 +123,20 @@ function read(argv: readonly string[], page: HelpPage | null): Arguments {
   // Help is printed even if the rest of the line is wrong.
   if (instead !== null) {
     const command = commands.find((one) => one.name === words[0]) ?? view;
-    return { command, page, request: null, program: programOf({}, view), instead };
+    return { command, page, request: null, program: toProgramOptions({}, view), instead };
   }
-  const program = programOf(values, view);
-  const command = commandOf(words);
+  const program = toProgramOptions(values, view);
+  const command = findCommand(words);
   refuseOptionsOfOthers(command, values);
   if (values.once) refuseOnce(command);
   const request = command.read(values, words.slice(1));
-  return { command, page, request, program: { ...program, flags: flagsOf(values, command) }, instead };
+  return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, instead };
 }
 
 /** @throws AppError `configuration` for invalid usage (exit code 64) */
 export function readArguments(typed: readonly string[]): Arguments {
   const argv = withoutAliases(respell(typed));
-  const page = pageOf(parseUnfinished(argv).words);
+  const page = findHelpPage(parseUnfinished(argv).words);
   try {
     return read(argv, page);
   } catch (error) {

@@ -22,13 +22,13 @@ export const overrideOption = {
 
 export type Options = Readonly<Record<string, Option>>;
 
-type ValueOf<T extends Option> = T['type'] extends 'boolean'
+type OptionValue<T extends Option> = T['type'] extends 'boolean'
   ? boolean
   : T['multiple'] extends true
     ? readonly string[]
     : string;
 
-export type Values<T extends Options> = { readonly [K in keyof T]?: ValueOf<T[K]> | undefined };
+export type Values<T extends Options> = { readonly [K in keyof T]?: OptionValue<T[K]> | undefined };
 
 /** The values of the shared options, which every command may read. */
 export interface SharedValues {

@@ -103,4 +103,4 @@ function commandHelp(page: HelpPage): string {
 }
 
 /** Returns the help of a command, or of the whole program if `page` is null. */
-export const helpOf = (page: HelpPage | null): string => (page === null ? programHelp() : commandHelp(page));
+export const formatHelp = (page: HelpPage | null): string => (page === null ? programHelp() : commandHelp(page));

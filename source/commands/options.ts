@@ -89,7 +89,7 @@ const isBare = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
 
 /** Returns true if `word` is the value of the preceding option, although parseArgs would not treat it so. */
-const isValueOf = (option: string, word: string): boolean =>
+const isDetachedValue = (option: string, word: string): boolean =>
   timeOptions.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
 
 /**
@@ -102,7 +102,7 @@ export function respell(argv: readonly string[]): readonly string[] {
   argv.forEach((word, index) => {
     const before = argv[index - 1] ?? '';
     const isOption = end < 0 || index < end;
-    if (isOption && isValueOf(before, word)) words.splice(-1, 1, `${before}=${word}`);
+    if (isOption && isDetachedValue(before, word)) words.splice(-1, 1, `${before}=${word}`);
     else words.push(isOption && isBare(word, argv[index + 1]) ? (bare[word] ?? word) : word);
   });
   return words;
@@ -126,7 +126,7 @@ interface OptionToken {
 }
 
 /** Returns a clearer usage error than parseArgs would give, or null if the option is valid. */
-function problemOf({ name, rawName, value, inlineValue }: OptionToken, own: Options): string | null {
+function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: Options): string | null {
   const type = Object.hasOwn(options, name) ? options[name]?.type : undefined;
   if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${nearest(name, own)}`;
   if (type === 'boolean') return value === undefined ? null : `--${name} does not take a value`;
@@ -177,7 +177,7 @@ export function parseOptions(argv: readonly string[], own: Options): Typed {
   const config = { args: [...argv], options, allowPositionals: true } as const;
   const { tokens } = parseArgs({ ...config, strict: false, tokens: true });
   for (const token of tokens) {
-    const problem = token.kind === 'option' ? problemOf(token, own) : null;
+    const problem = token.kind === 'option' ? findOptionError(token, own) : null;
     if (problem !== null) throw usage(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });

@@ -16,13 +16,13 @@ export function pointingToHelp(error: AppError, name: string | null): AppError {
 }
 
 /** As with talosctl, `-n a,b -n c` names three nodes. */
-export function listOf(values: readonly string[] | undefined): readonly string[] | undefined {
+export function splitCommaLists(values: readonly string[] | undefined): readonly string[] | undefined {
   return values?.flatMap((value) => value.split(',')).map((value) => value.trim());
 }
 
 /** Parses the nodes that follow a command's name. An empty result means all nodes. */
-export function nodesOf(words: readonly string[]): readonly string[] {
-  return (listOf(words) ?? []).filter((name) => name !== '');
+export function parseNodeArguments(words: readonly string[]): readonly string[] {
+  return (splitCommaLists(words) ?? []).filter((name) => name !== '');
 }
 
 /** @throws AppError `configuration` if `words` is not empty */
@@ -32,7 +32,11 @@ export function rejectExtraArguments(command: string, words: readonly string[], 
 }
 
 /** @throws AppError `configuration` if the value is not in `known` */
-export function oneOf<T extends string>(option: string, given: string | undefined, known: readonly T[]): T | null {
+export function parseOptionChoice<T extends string>(
+  option: string,
+  given: string | undefined,
+  known: readonly T[],
+): T | null {
   if (given === undefined) return null;
   const match = known.find((one) => one === given);
   if (match === undefined) throw usage(`--${option} takes ${known.join(', ')}`);

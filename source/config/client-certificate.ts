@@ -25,7 +25,7 @@ function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
 }
 
 /** Returns the values inside a DER sequence, each with its tag and length. */
-function partsOf(value: Buffer): readonly Buffer[] {
+function splitDerSequence(value: Buffer): readonly Buffer[] {
   const bounds = (at: number): readonly [start: number, end: number] => {
     const first = value.readUInt8(at + 1);
     const more = first < 0x80 ? 0 : first & 0x7f;
@@ -65,8 +65,8 @@ function time(ms: number): Buffer {
   return text < '2050' ? der(0x17, Buffer.from(text.slice(2))) : der(0x18, Buffer.from(text));
 }
 
-function subjectOf({ raw }: X509Certificate): Buffer {
-  const fields = partsOf(partsOf(raw)[0] ?? raw);
+function getSubjectDer({ raw }: X509Certificate): Buffer {
+  const fields = splitDerSequence(splitDerSequence(raw)[0] ?? raw);
   // The version is optional. Serial number, algorithm, issuer and validity come before the subject.
   return fields[fields[0]?.[0] === 0xa0 ? 5 : 4] ?? sequence();
 }
@@ -89,7 +89,7 @@ function openAuthority({ crt, key }: TalosKeyPair) {
   const algorithm = algorithms[privateKey.asymmetricKeyType ?? ''];
   if (!algorithm) throw refused('has an unsupported type of key');
   if (!certificate.checkPrivateKey(privateKey)) throw refused('does not match its key');
-  return { issuer: subjectOf(certificate), privateKey, algorithm };
+  return { issuer: getSubjectDer(certificate), privateKey, algorithm };
 }
 
 /**

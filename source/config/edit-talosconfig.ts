@@ -1,7 +1,7 @@
 import { type Document, isMap, isScalar, parseDocument } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { contextsOf } from './talosconfig.ts';
+import { parseContextNames } from './talosconfig.ts';
 
 /** These fields identify the client. The rest of a context belongs to the user. */
 const fields = ['ca', 'crt', 'key'] as const;
@@ -70,7 +70,7 @@ export function openTalosconfig(text: string, name = 'the file'): Document {
   if (file.contents === null) return file;
   const keys = isMap(file.contents) ? file.contents.items.map(({ key }) => String(key)) : null;
   const isOwn = keys?.every((key) => ownKeys.includes(key)) || ownKeys.every((key) => keys?.includes(key));
-  if (isOwn && contextsOf(text) !== null) return file;
+  if (isOwn && parseContextNames(text) !== null) return file;
   throw refused(keys?.includes('clusters') ? 'is a kubeconfig, not a talosconfig' : 'is not a talosconfig');
 }
 

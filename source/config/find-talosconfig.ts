@@ -3,7 +3,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { expandPath, type Places, variable } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
-import { contextsOf } from './talosconfig.ts';
+import { parseContextNames } from './talosconfig.ts';
 
 /** A pod with a Talos service account has its talosconfig here (Talos, constants.ServiceAccountMountPath). */
 const serviceAccountPath = '/var/run/secrets/talos.dev/config';
@@ -56,7 +56,7 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
   for (const path of usualPaths(places, names.configDirectory)) {
     const text = await readConfigurationFile(path, 'talosconfig');
     // talosctl itself creates an empty talosconfig when it contacts a machine without having one.
-    const isEmpty = text !== null && contextsOf(text)?.length === 0;
+    const isEmpty = text !== null && parseContextNames(text)?.length === 0;
     if (text !== null && !isEmpty) return { file: { path, text }, searched };
     searched.push({ place: sanitizeLine(path), found: isEmpty ? 'no contexts in it' : 'no such file' });
   }

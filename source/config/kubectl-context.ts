@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import { expandPath, type Places, variable } from './paths.ts';
 
 /** Returns the absolute paths that kubectl reads, which are those in $KUBECONFIG or else ~/.kube/config. */
@@ -49,7 +49,7 @@ const loopback = /^(?:localhost$|127\.|::1$)/;
  */
 export function kubectlContext(name: string, addresses: readonly string[], places: Places): string {
   const usual = `admin@${name}`;
-  const hosts = addresses.map(hostOf).filter((host) => !loopback.test(host));
+  const hosts = addresses.map(toCanonicalHost).filter((host) => !loopback.test(host));
   const all = hosts.length === 0 ? [] : listedKubeconfigs(places).flatMap(contextsIn);
   // If several contexts share a name, kubectl uses the first.
   const own = all

@@ -3,7 +3,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { signClientCertificate, type TalosKeyPair } from './client-certificate.ts';
 import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
-import { authorityOf, contextsOf, readCertificate } from './talosconfig.ts';
+import { getContextCa, parseContextNames, readCertificate } from './talosconfig.ts';
 
 /** The user's choices, and the data that a new context needs. */
 export interface WantedContext {
@@ -26,16 +26,16 @@ export interface Regained {
   readonly currentContext: string;
 }
 
-const currentOf = (text: string): string => String(parseDocument(text).get('context') ?? '');
+const getCurrentContext = (text: string): string => String(parseDocument(text).get('context') ?? '');
 
 /** Finds this cluster's context with the given name. Without a name, it prefers the current context. */
 function oldContext(text: string, authority: string, named: string | null): string | null {
-  const own = (contextsOf(text) ?? []).filter((name) => authorityOf(text, name) === authority);
-  return own.find((name) => name === (named ?? currentOf(text))) ?? (named === null ? (own[0] ?? null) : null);
+  const own = (parseContextNames(text) ?? []).filter((name) => getContextCa(text, name) === authority);
+  return own.find((name) => name === (named ?? getCurrentContext(text))) ?? (named === null ? (own[0] ?? null) : null);
 }
 
 /** @throws AppError `configuration` if the roles are unknown, as a guess could turn a reader into an admin */
-function rolesOf(text: string, context: string): readonly string[] {
+function readContextRoles(text: string, context: string): readonly string[] {
   const crt = parseDocument(text).getIn(['contexts', context, 'crt']);
   const { roles } = readCertificate(typeof crt === 'string' ? crt : null);
   if (roles !== null && roles.length > 0) return roles;
@@ -49,7 +49,7 @@ function rolesOf(text: string, context: string): readonly string[] {
 /** @throws AppError `configuration` if the name is taken, or the endpoints are unknown */
 function newContext(text: string, { named, clusterName, endpoints }: WantedContext): string {
   const name = named ?? clusterName ?? 'talos';
-  if (contextsOf(text)?.includes(name)) {
+  if (parseContextNames(text)?.includes(name)) {
     const message = `the context ${sanitizeLine(name)} and these secrets belong to different clusters`;
     throw new AppError('configuration', message, 'Name a new one with --context NAME.');
   }
@@ -71,10 +71,10 @@ function newContext(text: string, { named, clusterName, endpoints }: WantedConte
 export function regain(text: string, authority: TalosKeyPair, wanted: WantedContext, now: number): Regained {
   const old = oldContext(text, authority.crt, wanted.named);
   const context = old ?? newContext(text, wanted);
-  const roles = wanted.roles ?? (old === null ? ['os:admin'] : rolesOf(text, old));
+  const roles = wanted.roles ?? (old === null ? ['os:admin'] : readContextRoles(text, old));
   const credentials = { ca: authority.crt, ...signClientCertificate(authority, roles, now) };
   const made = stringify({ contexts: { made: credentials } }, { lineWidth: 0 });
   const entry = { name: context, endpoints: wanted.endpoints, nodes: [], keepsCurrent: true };
   const changed = old === null ? mergeTalosconfig(text, made, entry) : withNewCertificate(text, old, made);
-  return { text: changed, context, isNew: old === null, roles, currentContext: currentOf(changed) };
+  return { text: changed, context, isNew: old === null, roles, currentContext: getCurrentContext(changed) };
 }

@@ -40,14 +40,14 @@ export function configKeySchema(): KeySchema {
 export function schemaAt(path: readonly PropertyKey[]): KeySchema | null {
   let here: KeySchema = configKeySchema();
   for (const step of path) {
-    const next = childOf(here, step);
+    const next = getChildSchema(here, step);
     if (!next) return null;
     here = next;
   }
   return here;
 }
 
-function childOf(schema: KeySchema, step: PropertyKey): KeySchema | false | undefined {
+function getChildSchema(schema: KeySchema, step: PropertyKey): KeySchema | false | undefined {
   if (typeof step === 'number') return schema.items;
   if (schema.properties && Object.hasOwn(schema.properties, step)) return schema.properties[String(step)];
   return schema.additionalProperties;

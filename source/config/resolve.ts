@@ -7,7 +7,7 @@ import { cleanAddresses, didYouMean, jumpDestinationPattern } from './names.ts';
 import { expandPath, expandProgram, type Places } from './paths.ts';
 import type { Config } from './schema.ts';
 import type { Flags, JumpSettings, Settings } from './settings.ts';
-import { type ContextChoice, contextsOf, readTalosconfig, type Talosconfig } from './talosconfig.ts';
+import { type ContextChoice, parseContextNames, readTalosconfig, type Talosconfig } from './talosconfig.ts';
 
 /** Parses "user@host", "user@host:port" or "user@[::1]:port". An IPv6 address needs brackets to take a port. */
 function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
@@ -30,7 +30,7 @@ function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
  * @param context - null if the context is not known yet
  * @throws AppError `configuration` if the flag is not a valid host
  */
-export function jumpHostOf(
+export function resolveJumpHost(
   { jump, jumpMode: typedMode }: Flags,
   { jumpHost, jumpHosts, jumpMode }: Config,
   context: string | null,
@@ -57,7 +57,7 @@ type ContextMarks = Config['contexts'][string];
 
 const unmarked: ContextMarks = { production: false, readOnly: false };
 
-function marksOf({ contexts }: Config, context: string | null): ContextMarks {
+function getContextOptions({ contexts }: Config, context: string | null): ContextMarks {
   const marks = context !== null && Object.hasOwn(contexts, context) ? contexts[context] : undefined;
   return marks ?? unmarked;
 }
@@ -106,8 +106,8 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
   const { talosconfig, searched, jumpHost } = practice
     ? await readPracticeTalosconfig(input, config)
     : await readOwnTalosconfig(input, config);
-  const marks = marksOf(config, talosconfig?.contextName ?? null);
-  const nodes = nodesOf(flags, loaded, talosconfig);
+  const marks = getContextOptions(config, talosconfig?.contextName ?? null);
+  const nodes = resolveNodeAddresses(flags, loaded, talosconfig);
   return {
     ...fromConfig(loaded),
     warnings: [
@@ -119,13 +119,13 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
     jumpHost,
     talosconfig,
     context: talosconfig?.contextName ?? null,
-    endpoints: endpointsOf(flags, loaded, talosconfig),
+    endpoints: resolveEndpoints(flags, loaded, talosconfig),
     ...nodes,
     talosctlPath:
       flags.talosctl === undefined
         ? config.talosctl.path
         : expandProgram(flags.talosctl, input.workingDirectory, input.homeDirectory),
-    configDirectory: folderOf(input, config),
+    configDirectory: resolveConfigDirectory(input, config),
     readOnly: (flags.readOnly ?? config.readOnly) || marks.readOnly,
     production: marks.production,
     roles: talosconfig?.roles ?? null,
@@ -134,7 +134,10 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
   };
 }
 
-function folderOf({ flags, workingDirectory, homeDirectory }: ResolveInput, config: Config): string | null {
+function resolveConfigDirectory(
+  { flags, workingDirectory, homeDirectory }: ResolveInput,
+  config: Config,
+): string | null {
   if (!flags.folder) return config.configDirectory ?? null;
   return expandPath(flags.folder, workingDirectory, homeDirectory);
 }
@@ -171,14 +174,14 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
     configDirectory: config.configDirectory,
     newFile: input.newTalosconfig,
   });
-  if (!file) return { talosconfig: null, searched, jumpHost: jumpHostOf(flags, config, null) };
+  if (!file) return { talosconfig: null, searched, jumpHost: resolveJumpHost(flags, config, null) };
   const talosconfig = readTalosconfig(file.path, file.text, chosen);
   const { contextName } = talosconfig;
   // The current context is known only now, and its jump host may have a different talosconfig.
   const current = { name: contextName, by: `the current context in ${sanitizeLine(file.path)}` };
   const its = await readTalosconfigThere(input, config, current);
   if (its) return its;
-  const jumpHost = jumpHostOf(flags, config, contextName);
+  const jumpHost = resolveJumpHost(flags, config, contextName);
   return { talosconfig, searched, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
 }
 
@@ -188,7 +191,7 @@ async function readTalosconfigThere(
   config: Config,
   context: ContextChoice | null,
 ): Promise<Own | null> {
-  const jumpHost = jumpHostOf(flags, config, context?.name ?? null);
+  const jumpHost = resolveJumpHost(flags, config, context?.name ?? null);
   if (!readThere || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
   const { path, text } = await readThere(jumpHost);
   return { talosconfig: readTalosconfig(path, text, context), searched: [], jumpHost };
@@ -236,24 +239,24 @@ function chosenContext(flags: Flags, config: Config): ContextChoice | null {
   return config.context === undefined ? null : { name: config.context, by: 'context in config.json' };
 }
 
-function endpointsOf(flags: Flags, loaded: LoadedConfig, talosconfig: Talosconfig | null): string[] {
+function resolveEndpoints(flags: Flags, loaded: LoadedConfig, talosconfig: Talosconfig | null): string[] {
   const configured = configuredAddresses('endpoints', flags, loaded);
   if (configured) return configured;
   if (!talosconfig) return [];
   if (talosconfig.endpoints.length > 0) {
-    return cleanAddresses(talosconfig.endpoints, `endpoints of ${contextOf(talosconfig)}`);
+    return cleanAddresses(talosconfig.endpoints, `endpoints of ${describeContext(talosconfig)}`);
   }
   const flagsOfIt = quoteForShell(
     ['--talosconfig', talosconfig.path, '--context', talosconfig.contextName].map(sanitizeLine),
   );
   throw new AppError(
     'configuration',
-    `There are no endpoints in ${contextOf(talosconfig)}.`,
+    `There are no endpoints in ${describeContext(talosconfig)}.`,
     `Set the control planes with --endpoints, or permanently: talosctl ${flagsOfIt} config endpoint ADDRESS…`,
   );
 }
 
-function nodesOf(
+function resolveNodeAddresses(
   flags: Flags,
   loaded: LoadedConfig,
   talosconfig: Talosconfig | null,
@@ -261,7 +264,7 @@ function nodesOf(
   const configured = configuredAddresses('nodes', flags, loaded);
   if (configured) return { nodes: configured, nodesFrom: 'configuration' };
   if (!talosconfig || talosconfig.nodes.length === 0) return { nodes: [], nodesFrom: 'none' };
-  const nodes = cleanAddresses(talosconfig.nodes, `nodes of ${contextOf(talosconfig)}`);
+  const nodes = cleanAddresses(talosconfig.nodes, `nodes of ${describeContext(talosconfig)}`);
   return { nodes, nodesFrom: 'talosconfig' };
 }
 
@@ -272,7 +275,7 @@ function configuredAddresses(key: 'nodes' | 'endpoints', flags: Flags, { path, c
   return config[key] ? cleanAddresses(config[key], `${key} in ${sanitizeLine(path ?? '')}`) : null;
 }
 
-function contextOf({ contextName, path }: Talosconfig): string {
+function describeContext({ contextName, path }: Talosconfig): string {
   return `the context ${sanitizeLine(contextName)} in ${sanitizeLine(path)}`;
 }
 
@@ -285,5 +288,5 @@ export async function contextNames(places: Places, flags: Flags): Promise<readon
   const { talosconfig, configDirectory } = config;
   const names = { flag: flags.talosconfig, config: talosconfig, configDirectory };
   const { file } = await findTalosconfig(places, names);
-  return (file && contextsOf(file.text)) ?? [];
+  return (file && parseContextNames(file.text)) ?? [];
 }

@@ -67,28 +67,28 @@ type Fields = Readonly<Record<string, unknown>>;
 /** A part of the file does not have the shape of a talosconfig. The message is the path of that part. */
 class WrongForm extends Error {}
 
-function fieldsOf(value: unknown, where: string): Fields {
+function expectMapping(value: unknown, where: string): Fields {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields;
   throw new WrongForm(where);
 }
 
 /** Numbers are accepted because Go also reads a bare number into a string field, as in `context: 1`. */
-function textOf(value: unknown, where: string): string {
+function expectString(value: unknown, where: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   throw new WrongForm(where);
 }
 
-function textsOf(value: unknown, where: string): readonly string[] {
+function expectStringList(value: unknown, where: string): readonly string[] {
   if (!Array.isArray(value)) throw new WrongForm(where);
-  return value.map((one, index) => textOf(one, `${where}.${index}`));
+  return value.map((one, index) => expectString(one, `${where}.${index}`));
 }
 
 /** Returns the name of the current context, and the unvalidated content of each context. */
 function readFile(value: unknown) {
-  const { context, contexts } = fieldsOf(value, '');
+  const { context, contexts } = expectMapping(value, '');
   return {
-    context: textOf(context ?? '', 'context'),
-    contexts: new Map(Object.entries(fieldsOf(contexts ?? {}, 'contexts'))),
+    context: expectString(context ?? '', 'context'),
+    contexts: new Map(Object.entries(expectMapping(contexts ?? {}, 'contexts'))),
   };
 }
 
@@ -97,7 +97,7 @@ function readFile(value: unknown) {
  * role or context name, so the key is known even if no machine responds.
  * @param ca - a base64-encoded PEM certificate
  */
-function clusterKeyOf(ca: string): string {
+function computeClusterKey(ca: string): string {
   const pem = Buffer.from(ca, 'base64').toString();
   const der = Buffer.from(pem.split('-----')[2] ?? ca, 'base64');
   return createHash('sha256').update(der).digest('hex').slice(0, 16);
@@ -105,15 +105,15 @@ function clusterKeyOf(ca: string): string {
 
 /** The context's private `key` is never read. */
 function readContext(value: unknown, where: string) {
-  const { endpoints, target, nodes, auth, crt, ca } = fieldsOf(value ?? {}, where);
+  const { endpoints, target, nodes, auth, crt, ca } = expectMapping(value ?? {}, where);
   // An old talosconfig has a single `target`, which talosctl adds to the endpoints.
-  const old = textOf(target ?? '', `${where}.target`);
+  const old = expectString(target ?? '', `${where}.target`);
   return {
-    endpoints: [...textsOf(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
-    nodes: textsOf(nodes ?? [], `${where}.nodes`),
+    endpoints: [...expectStringList(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
+    nodes: expectStringList(nodes ?? [], `${where}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
     ...(typeof auth === 'object' && auth !== null && 'siderov1' in auth && { isOmni: true as const }),
-    clusterKey: typeof ca === 'string' && ca !== '' ? clusterKeyOf(ca) : null,
+    clusterKey: typeof ca === 'string' && ca !== '' ? computeClusterKey(ca) : null,
   };
 }
 
@@ -134,14 +134,14 @@ export function readTalosconfig(path: string, source: string, choice: ContextCho
 }
 
 /** Returns the context's CA certificate as base64-encoded PEM, or null if it has none. */
-export function authorityOf(source: string, context: string): string | null {
+export function getContextCa(source: string, context: string): string | null {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   const ca = document.errors.length > 0 ? null : document.getIn(['contexts', context, 'ca']);
   return typeof ca === 'string' ? ca.trim() : null;
 }
 
 /** Returns null if the text cannot be parsed as a talosconfig. */
-export function contextsOf(source: string): readonly string[] | null {
+export function parseContextNames(source: string): readonly string[] | null {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   if (document.errors.length > 0) return null;
   try {

@@ -98,7 +98,7 @@ export const addTrust = (places: Places, folder: string, text: string): Promise<
 const list = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
 
 /** SOPS decryption is trusted per file, so that a file stays allowed if the command lists other files too. */
-function textsOf(command: readonly string[]): readonly string[] {
+function commandToTrustTexts(command: readonly string[]): readonly string[] {
   const [program, flag, ...files] = command;
   const hasFiles = files.length > 0 && !files.some((one) => one.startsWith('-'));
   const parts =
@@ -108,11 +108,11 @@ function textsOf(command: readonly string[]): readonly string[] {
 
 /** Returns true if the user has allowed exactly this command in this folder. */
 export const isCommandTrusted = async (places: Places, folder: string, command: readonly string[]): Promise<boolean> =>
-  (await isTrustedIn(places, list, folder, textsOf(command))) === true;
+  (await isTrustedIn(places, list, folder, commandToTrustTexts(command))) === true;
 
 /**
  * Allows the command in this folder, replacing the one that was allowed before.
  * @throws AppError `configuration` if the list cannot be written
  */
 export const trustCommand = (places: Places, folder: string, command: readonly string[]): Promise<void> =>
-  trustTexts(places, list, folder, textsOf(command));
+  trustTexts(places, list, folder, commandToTrustTexts(command));

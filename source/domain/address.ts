@@ -4,7 +4,7 @@ const plain = /^[a-z0-9.-]+$/;
  * Returns the host as Go prints it in errors ("dial tcp HOST:PORT"): without scheme, port or brackets, and with IPv6 in
  * its shortest form. Different spellings of one host give the same result.
  */
-export function hostOf(text: string): string {
+export function toCanonicalHost(text: string): string {
   // Most hosts are already in this form, and large clusters call this thousands of times.
   if (plain.test(text)) return text;
   const bare = text.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '');
@@ -25,7 +25,7 @@ export function isAddress(host: string): boolean {
 
 /** Returns true if both may name one machine, like "lab-4" and "Lab-4.home.lan". IP addresses must be equal. */
 export function isAlike(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((name) => hostOf(name).replace(/\.$/, ''));
+  const [a, b] = [one, other].map((name) => toCanonicalHost(name).replace(/\.$/, ''));
   if (!a || !b || a === b) return a === b;
   if (isAddress(a) || isAddress(b)) return false;
   return a.startsWith(`${b}.`) || b.startsWith(`${a}.`);

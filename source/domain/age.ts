@@ -34,7 +34,7 @@ export function lateness(answeredAt: number | null, now: number): string | null 
 }
 
 /** Returns ms since the epoch, or null for a missing time and for Go's year 1, which means "never". */
-export function momentOf(text: string | null | undefined): number | null {
+export function parseTimestamp(text: string | null | undefined): number | null {
   const at = Date.parse(text ?? '');
   return at > 0 ? at : null;
 }

@@ -9,11 +9,11 @@ export const awaitingBootstrapMessage =
 export const bootstrapHint = (): string =>
   `for a new cluster, once, on one control plane: ${talosctlLine('bootstrap', '-n', 'ADDRESS')}`;
 
-export const etcdServiceOf = ({ facts }: NodeRecord): Service | undefined =>
+export const getEtcdService = ({ facts }: NodeRecord): Service | undefined =>
   lastValue(facts.services)?.find(({ id }) => id === 'etcd');
 
 /** Returns false if the services have not been read or do not include etcd. */
-export const isEtcdOff = (node: NodeRecord): boolean => (etcdServiceOf(node)?.state ?? 'Running') !== 'Running';
+export const isEtcdOff = (node: NodeRecord): boolean => (getEtcdService(node)?.state ?? 'Running') !== 'Running';
 
 /** Without data, etcd tries to join others for 30 minutes (`EtcdJoinTimeout`) and then fails. A bootstrap is still accepted. */
 export const hasGivenUpJoining = ({ state, message }: Service): boolean =>
@@ -21,7 +21,7 @@ export const hasGivenUpJoining = ({ state, message }: Service): boolean =>
 
 /** Checks whether etcd seems to wait for a bootstrap or to join. `Preparing` also covers its image pull. */
 export function awaitsData(node: NodeRecord): boolean {
-  const service = etcdServiceOf(node);
+  const service = getEtcdService(node);
   return service !== undefined && (service.state === 'Preparing' || hasGivenUpJoining(service));
 }
 

@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from './address.ts';
+import { isAddress, toCanonicalHost } from './address.ts';
 
 /** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
 export interface AddressHints {
@@ -11,7 +11,7 @@ export interface AddressHints {
 }
 
 /** Splits IPv4 into bytes and IPv6 into 16-bit groups, most significant first. A host name gives null. */
-function groupsOf(host: string): readonly string[] | null {
+function splitAddressGroups(host: string): readonly string[] | null {
   if (!isAddress(host)) return null;
   if (!host.includes(':')) return host.split('.');
   const [head = '', tail] = host.split('::');
@@ -23,12 +23,12 @@ function groupsOf(host: string): readonly string[] | null {
 
 /** Returns 2 for the same network (/24 or /64), 1 for the same site (/16 or /48), and otherwise 0. */
 export function nearness(a: string, b: string): 0 | 1 | 2 {
-  return nearnessOf(groupsOf(a), groupsOf(b));
+  return getGroupProximity(splitAddressGroups(a), splitAddressGroups(b));
 }
 
-type Groups = ReturnType<typeof groupsOf>;
+type Groups = ReturnType<typeof splitAddressGroups>;
 
-function nearnessOf(one: Groups, other: Groups): 0 | 1 | 2 {
+function getGroupProximity(one: Groups, other: Groups): 0 | 1 | 2 {
   if (!one || !other || one.length !== other.length) return 0;
   const common = one.findIndex((group, index) => group !== other[index]);
   const length = common < 0 ? one.length : common;
@@ -41,13 +41,13 @@ export function rankAddresses(
   addresses: readonly string[],
   { shared, etcdHosts, near }: AddressHints,
 ): readonly string[] {
-  const nearGroups = near.map(groupsOf);
+  const nearGroups = near.map(splitAddressGroups);
   const worth = (address: string): readonly number[] => {
-    const host = hostOf(address);
-    const groups = groupsOf(host);
+    const host = toCanonicalHost(address);
+    const groups = splitAddressGroups(host);
     return [
       shared.has(host) ? 0 : 1,
-      Math.max(0, ...nearGroups.map((one) => nearnessOf(groups, one))),
+      Math.max(0, ...nearGroups.map((one) => getGroupProximity(groups, one))),
       etcdHosts.has(host) ? 1 : 0,
     ];
   };

@@ -18,7 +18,7 @@ function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0;
 }
 
-function differenceOf(node: NodeRecord, usual: number): number {
+function getClockSkewMs(node: NodeRecord, usual: number): number {
   const ahead = aheadMs(node);
   if (ahead === null) return node.clockDifferenceMs;
   const difference = ahead - usual;
@@ -34,7 +34,7 @@ export function withClocks(nodes: Nodes): Nodes {
   const known = records.map(aheadMs).filter((ahead) => ahead !== null);
   const usual = known.length < majorityFrom ? 0 : median(known);
   const changed = records
-    .map((node) => ({ ...node, clockDifferenceMs: differenceOf(node, usual) }))
+    .map((node) => ({ ...node, clockDifferenceMs: getClockSkewMs(node, usual) }))
     .filter((node) => node.clockDifferenceMs !== nodes.byId[node.address]?.clockDifferenceMs);
   if (changed.length === 0) return nodes;
   const byId = Object.fromEntries(changed.map((node) => [node.address, node]));

@@ -99,7 +99,7 @@ export interface DiskReadings {
   readonly health?: readonly DiskHealth[] | null;
 }
 
-function volumeOf(partition: Partition, { volumes, fileSystems }: DiskReadings): DiskVolume {
+function toDiskVolume(partition: Partition, { volumes, fileSystems }: DiskReadings): DiskVolume {
   const { path, label, content, bytes } = partition;
   const volume = volumes?.find((one) => one.path === path);
   const fileSystem = fileSystems?.find(({ device }) => device === path || device === volume?.device);
@@ -142,7 +142,7 @@ export function viewDisks(readings: DiskReadings): readonly DiskView[] {
         ...disk,
         ...(health && { health }),
         isSystem: disk.id === systemDisk,
-        volumes: parts?.map((partition) => volumeOf(partition, readings)) ?? null,
+        volumes: parts?.map((partition) => toDiskVolume(partition, readings)) ?? null,
       };
     });
 }

@@ -1,4 +1,4 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import { talosctlLine } from './command-line.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import type { NodeRecord } from './node.ts';
@@ -32,7 +32,7 @@ export function explainEndpointFailure(
   const kubernetes = tried.find((endpoint) => kubernetesPort.test(endpoint));
   if (kubernetes !== undefined) {
     const what = `endpoint ${kubernetes} is the Kubernetes API, not the Talos API: ${message}`;
-    return { kind, message: what, hint: `set it to ${hostOf(kubernetes)}, without a port: Talos uses 50000` };
+    return { kind, message: what, hint: `set it to ${toCanonicalHost(kubernetes)}, without a port: Talos uses 50000` };
   }
   const who =
     tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
@@ -52,7 +52,7 @@ export function failureBehind(
   failure: Failure,
 ): Failure {
   if (!trouble || !ofOneKinds.includes(failure.kind)) return failure;
-  const isEndpoint = endpoints.some((endpoint) => hostOf(endpoint) === hostOf(node.address));
+  const isEndpoint = endpoints.some((endpoint) => toCanonicalHost(endpoint) === toCanonicalHost(node.address));
   if (isEndpoint && isNamed(node)) return failure;
   return { ...trouble, kind: 'endpoint' };
 }

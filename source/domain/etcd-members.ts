@@ -1,6 +1,6 @@
-import { hostOf } from './address.ts';
-import { awaitsData, etcdServiceOf, hasNoEtcdYet } from './bootstrap.ts';
-import { type EtcdMember, type EtcdSummary, freshStatus, memberIdOf, memberName } from './etcd.ts';
+import { toCanonicalHost } from './address.ts';
+import { awaitsData, getEtcdService, hasNoEtcdYet } from './bootstrap.ts';
+import { type EtcdMember, type EtcdSummary, findEtcdMemberId, freshStatus, memberName } from './etcd.ts';
 import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
@@ -41,10 +41,10 @@ interface Known {
   readonly furthest: number;
 }
 
-const indexOf = ({ raftIndex, raftAppliedIndex }: EtcdStatus): number => raftIndex ?? raftAppliedIndex;
+const getRaftIndex = ({ raftIndex, raftAppliedIndex }: EtcdStatus): number => raftIndex ?? raftAppliedIndex;
 
 /** Returns the unused share of the database from 0 to 1, or null if the sizes are not reported. */
-export function fragmentationOf({ dbBytes, inUseBytes }: EtcdStatus): number | null {
+export function getFragmentationRatio({ dbBytes, inUseBytes }: EtcdStatus): number | null {
   if (dbBytes === null || inUseBytes === null || dbBytes === 0) return null;
   return Math.max(0, 1 - inUseBytes / dbBytes);
 }
@@ -100,13 +100,13 @@ function assessMember(id: string | null, node: NodeRecord | null, known: Known):
   return list === 'read' && members !== null ? assessUnlistedNode(id, node) : assessFromOwnStatus(node, known);
 }
 
-function silentSinceOf(node: NodeRecord | null): number | null {
+function getSilentSince(node: NodeRecord | null): number | null {
   if (node === null || freshStatus(node) !== null) return null;
   const { etcdStatus } = node.facts;
   return etcdStatus.status === 'stale' ? etcdStatus.at : node.contact.since;
 }
 
-function nameOf(
+function getDisplayName(
   id: string | null,
   member: EtcdMember | undefined,
   node: NodeRecord | null,
@@ -116,7 +116,12 @@ function nameOf(
   return own ?? (node === null ? (member?.hosts[0] ?? id ?? '') : nodeName(node));
 }
 
-function viewOf(id: string | null, member: EtcdMember | undefined, node: NodeRecord | null, known: Known): MemberView {
+function buildMemberView(
+  id: string | null,
+  member: EtcdMember | undefined,
+  node: NodeRecord | null,
+  known: Known,
+): MemberView {
   const { leaderId, alarms } = known.summary;
   const status = node && lastValue(node.facts.etcdStatus);
   const fresh = node && freshStatus(node);
@@ -126,17 +131,17 @@ function viewOf(id: string | null, member: EtcdMember | undefined, node: NodeRec
   return {
     key: id ?? node?.address ?? '',
     id,
-    name: nameOf(id, member, node, known),
+    name: getDisplayName(id, member, node, known),
     address: node?.address ?? null,
     role: isLearner ? 'learner' : id !== null && id === leaderId ? 'leader' : 'member',
     standing,
     reason,
     label,
     status,
-    silentSince: silentSinceOf(node),
-    lag: fresh && Math.max(0, known.furthest - indexOf(fresh)),
+    silentSince: getSilentSince(node),
+    lag: fresh && Math.max(0, known.furthest - getRaftIndex(fresh)),
     alarms: raised.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm),
-    peerHosts: member?.hosts ?? (node ? [hostOf(node.address)] : []),
+    peerHosts: member?.hosts ?? (node ? [toCanonicalHost(node.address)] : []),
     clientHosts: member?.clientHosts ?? [],
   };
 }
@@ -156,12 +161,12 @@ export function memberViews(
 ): readonly MemberView[] {
   const members = lastValue(listed) ?? [];
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
-  const known: Known = { summary, members, furthest: Math.max(0, ...statuses.map(indexOf)) };
+  const known: Known = { summary, members, furthest: Math.max(0, ...statuses.map(getRaftIndex)) };
   const views = new Map<string, MemberView>();
   for (const node of nodes) {
-    const id = memberIdOf(node, members);
+    const id = findEtcdMemberId(node, members);
     if (id === null && (!mayRunEtcd(node) || hasLeftEtcd(node, summary))) continue;
-    const view = viewOf(
+    const view = buildMemberView(
       id,
       members.find((one) => one.id === id),
       node,
@@ -171,7 +176,7 @@ export function memberViews(
     if (!views.has(view.key)) views.set(view.key, view);
   }
   const others = members.filter(({ id }) => !views.has(id));
-  return [...views.values(), ...others.map((member) => viewOf(member.id, member, null, known))];
+  return [...views.values(), ...others.map((member) => buildMemberView(member.id, member, null, known))];
 }
 
 /** Members whose health is more certain are preferred for cluster-wide queries. */
@@ -201,7 +206,7 @@ export function isEtcdEmpty(node: NodeRecord): boolean {
 
 /** Returns true if the status cannot be read but the health check, which needs a leader, passes. */
 export function isWellWithoutStatus(node: NodeRecord): boolean {
-  const service = etcdServiceOf(node);
+  const service = getEtcdService(node);
   return freshStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
 }
 
@@ -212,7 +217,7 @@ export const isOfNoMember = ({ memberId }: Pick<EtcdAlarm, 'memberId'>): boolean
  * Returns which members have the CORRUPT alarm. `all` means every reporting member and the leader, and `unnamed` means
  * that etcd names no member.
  */
-export function corruptionOf(nodes: readonly NodeRecord[]): 'none' | 'some' | 'all' | 'unnamed' {
+export function getCorruptionScope(nodes: readonly NodeRecord[]): 'none' | 'some' | 'all' | 'unnamed' {
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
   const raised = statuses.flatMap(({ alarms }) => alarms.filter(({ alarm }) => alarm === 'CORRUPT'));
   if (raised.length === 0) return 'none';
@@ -226,7 +231,7 @@ export const isEtcdAlive = (nodes: readonly NodeRecord[], { quorum }: Pick<EtcdS
   quorum?.held === true || nodes.some((node) => (freshStatus(node)?.leaderId ?? null) !== null);
 
 /** Returns the responding control planes, and all silent machines that may be control planes. */
-export function planesOf(nodes: readonly NodeRecord[]) {
+export function groupControlPlanes(nodes: readonly NodeRecord[]) {
   const isUp = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
   return {
     responding: nodes.filter((node) => isUp(node) && roleOfNode(node) === 'controlplane'),
@@ -237,6 +242,6 @@ export function planesOf(nodes: readonly NodeRecord[]) {
 
 /** With exactly one known control plane, no other one can join it or hold old data. */
 export function hasOnePlane(nodes: readonly NodeRecord[]): boolean {
-  const { responding, silent } = planesOf(nodes);
+  const { responding, silent } = groupControlPlanes(nodes);
   return responding.length + silent.length === 1;
 }

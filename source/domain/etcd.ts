@@ -1,18 +1,18 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import { awaitingBootstrapMessage, awaitsBootstrap, bootstrapHint } from './bootstrap.ts';
 import type { VolumeStatus } from './disks.ts';
 import type { Failure } from './failure.ts';
-import { errorOf, isNotAllowed, type Loaded, lastValue } from './loaded.ts';
+import { getLoadError, isNotAllowed, type Loaded, lastValue } from './loaded.ts';
 import {
   type EtcdAlarm,
   type EtcdStatus,
-  hostnameOf,
+  getHostname,
   isSilent,
   type NodeRecord,
   roleOfNode,
   triesUntilUnhealthy,
 } from './node.ts';
-import { type Quorum, quorumOf } from './quorum.ts';
+import { computeQuorum, type Quorum } from './quorum.ts';
 
 /** One row of `talosctl etcd members`. */
 export interface EtcdMember {
@@ -92,12 +92,12 @@ export const restoreEtcdCommand = ({ file, isCopy }: SnapshotToRestore): readonl
 export const inStepEntries = 1000;
 
 /** Takes the ID from the node's own report, or else from the member with the node's address or name. */
-export function memberIdOf(node: NodeRecord, members: readonly EtcdMember[] | null): string | null {
+export function findEtcdMemberId(node: NodeRecord, members: readonly EtcdMember[] | null): string | null {
   const own = lastValue(node.facts.etcdMemberId) ?? lastValue(node.facts.etcdStatus)?.memberId;
   if (own) return own;
   const hostname = lastValue(node.facts.hostname) ?? node.announced.hostname;
-  const addresses = [hostOf(node.address), ...node.announced.addresses];
-  const here = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(hostOf(host))));
+  const addresses = [toCanonicalHost(node.address), ...node.announced.addresses];
+  const here = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
   if (here) return here.id;
   // If the node's known addresses match no member, a member with the same name is its replacement.
   if (node.announced.addresses.length > 0) return null;
@@ -140,7 +140,7 @@ function isHidden(node: NodeRecord): boolean {
   return freshStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
 }
 
-function problemOf(
+function findMemberProblem(
   member: EtcdMember,
   status: EtcdStatus | null,
   highest: Progress,
@@ -170,8 +170,8 @@ function furthest(statuses: readonly EtcdStatus[]): Progress {
 }
 
 /** Returns the node's member ID, or its address if the ID is unknown. */
-const keyOf = (node: NodeRecord, listed: readonly EtcdMember[] | null): string =>
-  memberIdOf(node, listed) ?? node.address;
+const getMemberKey = (node: NodeRecord, listed: readonly EtcdMember[] | null): string =>
+  findEtcdMemberId(node, listed) ?? node.address;
 
 /**
  * Returns the member list. If it cannot be read, the members that report themselves are used, but only if every control
@@ -184,18 +184,18 @@ function knownMembers(
 ): readonly EtcdMember[] | null {
   if (listed) return listed;
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
-  const isLeaderless = statuses.length > 0 && leaderOf(statuses) === null;
+  const isLeaderless = statuses.length > 0 && findLeaderId(statuses) === null;
   const members = new Map<string, EtcdMember>();
   for (const node of nodes.filter((candidate) => roleOfNode(candidate) !== 'worker')) {
     const status = freshStatus(node);
     if (!status && !isLeaderless) return null;
     if (!status && roleOfNode(node) === null) continue;
-    const id = keyOf(node, null);
+    const id = getMemberKey(node, null);
     // Two names of one machine are one member.
     if (!members.has(id)) {
       members.set(id, {
         id,
-        hostname: hostnameOf(node) ?? id,
+        hostname: getHostname(node) ?? id,
         hosts: [],
         clientHosts: [],
         learner: status?.learner ?? false,
@@ -212,7 +212,7 @@ const lostJumpHost = (node: NodeRecord | undefined): Failure | null =>
 /** Summarises etcd from the nodes' own statuses and the member list. */
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = lastValue(listed);
-  const nodeOf = new Map(nodes.map((node) => [keyOf(node, list), node]));
+  const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
   const members = knownMembers(list, nodes);
   const notAllowed = nodes.some(isHidden);
@@ -223,24 +223,24 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     healthyVoters: null,
     quorum: null,
     alarms: null,
-    leaderId: leaderOf(statuses) ?? lastLeader(nodes, statuses),
+    leaderId: findLeaderId(statuses) ?? lastLeader(nodes, statuses),
     notAllowed,
     error: notAllowed || statuses.length > 0 ? null : statusError(nodes),
     isPending: nodes.some(isPending),
     list: listState(nodes, listed),
   };
   // This only happens if the user named the nodes, so that those of other members are not read.
-  const isPartial = members?.some((member) => !nodeOf.has(member.id)) ?? true;
+  const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
   // If no member reports at all, it is unknown whether etcd has lost its quorum.
   if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
-  const cutOff = members.map(({ id }) => lostJumpHost(nodeOf.get(id))).find(Boolean);
+  const cutOff = members.map(({ id }) => lostJumpHost(nodesByMember.get(id))).find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
 
   const highest = furthest(statuses);
   const conditions = members.map((member): MemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
-    const node = nodeOf.get(member.id);
-    const diagnosis = problemOf(member, status, highest);
+    const node = nodesByMember.get(member.id);
+    const diagnosis = findMemberProblem(member, status, highest);
     return {
       id: member.id,
       name: memberName(member, members) ?? (node && lastValue(node.facts.hostname)) ?? member.id,
@@ -252,8 +252,10 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   });
   const voters = conditions.filter((member) => !member.learner);
   const healthyVoters = voters.filter((member) => member.healthy).length;
-  const quorum = quorumOf(voters.length, healthyVoters);
-  const readVoters = voters.filter(({ id }) => (nodeOf.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy).length;
+  const quorum = computeQuorum(voters.length, healthyVoters);
+  const readVoters = voters.filter(
+    ({ id }) => (nodesByMember.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy,
+  ).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.
   const isLed = seesLeaderNow(nodes) && readVoters < quorum.needed;
   return {
@@ -297,13 +299,13 @@ function statusError(nodes: readonly NodeRecord[]): Failure | null {
     return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: bootstrapHint() };
   }
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
-  const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : errorOf(node.facts.etcdStatus)));
+  const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : getLoadError(node.facts.etcdStatus)));
   const silent = controlPlanes.map(({ contact }) => (contact.failures >= triesUntilUnhealthy ? contact.error : null));
   return [...refused, ...silent].find((error) => error !== null) ?? null;
 }
 
 /** Returns the leader that most of the statuses name. */
-function leaderOf(statuses: readonly EtcdStatus[]): string | null {
+function findLeaderId(statuses: readonly EtcdStatus[]): string | null {
   const votes = new Map<string, number>();
   for (const { leaderId } of statuses) {
     if (leaderId) votes.set(leaderId, (votes.get(leaderId) ?? 0) + 1);

@@ -40,7 +40,7 @@ export function getFullnessExemption({
 }
 
 /** The disks tab, the doctor and upgrades all use this rule. */
-export function fullnessOf(mount: Pick<Mount, 'device' | 'usedPercent'>): Fullness {
+export function getFullness(mount: Pick<Mount, 'device' | 'usedPercent'>): Fullness {
   if (mount.usedPercent === null || getFullnessExemption(mount) !== null) return null;
   if (mount.usedPercent >= limits.full) return 'full';
   return mount.usedPercent >= limits.filling ? 'filling' : null;
@@ -54,7 +54,7 @@ const knownFirst = (places: readonly string[]): readonly string[] =>
  * Lists each file system once, since a machine with many pods mounts the same few hundreds of times. Those that need
  * action come first, then those on a disk, then the rest, each group with the fullest first.
  */
-export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
+export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[] {
   const same = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>
     // Every tmpfs has the same device name and mostly the same size, so merge those with equal numbers.
     JSON.stringify([device, totalBytes, ...(device === 'tmpfs' ? [availableBytes] : [])]),
@@ -64,7 +64,7 @@ export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
     if (!first) return [];
     const { place: _, ...rest } = first;
     const places = knownFirst(group.map(({ place }) => place));
-    return [{ ...rest, places, fullness: fullnessOf(first) }];
+    return [{ ...rest, places, fullness: getFullness(first) }];
   });
   const weight = (one: FileSystem): number => (getFullnessExemption(one) === null ? (one.usedPercent ?? 0) : -1);
   const rank = (one: FileSystem): number => {

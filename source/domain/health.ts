@@ -1,7 +1,7 @@
-import { apiServerProblemOf, describeApiServerProblem } from './api-server.ts';
+import { describeApiServerProblem, getApiServerProblem } from './api-server.ts';
 import { clockOffset } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
-import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
+import { getLoadError, isNotAllowed, lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
 import { isSilent } from './node.ts';
 
@@ -38,14 +38,14 @@ export const healthReason = (key: string, short: string, details: string | null 
 const byGravity: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
 
 /** A higher number is worse. */
-export function gravityOf(health: Health): number {
+export function getHealthSeverity(health: Health): number {
   return byGravity.indexOf(health);
 }
 
 /** Returns `unknown` for an empty list. */
 export function worst(healths: readonly Health[]): Health {
   if (healths.length === 0) return 'unknown';
-  return healths.reduce((a, b) => (gravityOf(b) > gravityOf(a) ? b : a));
+  return healths.reduce((a, b) => (getHealthSeverity(b) > getHealthSeverity(a) ? b : a));
 }
 
 /** Finished or skipped services count neither as up nor as missing. */
@@ -82,7 +82,7 @@ export const formatServiceState = (service: Service): string =>
 const longLog = / \(last log ".*\\n.*\\n.*/;
 
 /** Returns the service's last event without the text that Talos wraps around a process error. */
-export const lastEventOf = ({ message }: Pick<Service, 'message'>): string =>
+export const formatLastEvent = ({ message }: Pick<Service, 'message'>): string =>
   message
     .replace(restarts, '')
     .replace(/^.*?task "[^"]*" failed: /, '')
@@ -93,7 +93,7 @@ function reasonOfService(service: Service): HealthReason {
   const key = `service ${id} ${state}`;
   const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
-  const lastEvent = lastEventOf(service);
+  const lastEvent = formatLastEvent(service);
   if (lastEvent.startsWith(`${state} `)) return { key, short, text: `${short}${lastEvent.slice(state.length)}` };
   return healthReason(key, short, lastEvent || null);
 }
@@ -114,7 +114,7 @@ const isNamed = (reason: string, down: readonly Service[]): boolean =>
   reason.split(', ').every((part) => down.some(({ id }) => part.startsWith(`${id} `)));
 
 /** Lists everything that the live view shows to be wrong with a responding machine. All assessments use it. */
-export function signsOf(node: NodeRecord): readonly Sign[] {
+export function listSymptoms(node: NodeRecord): readonly Sign[] {
   const status = lastValue(node.facts.machineStatus);
   const down = (lastValue(node.facts.services) ?? []).filter(isDown);
   const waits = status && !status.ready ? status.unmetConditions : [];
@@ -170,7 +170,7 @@ function unreadReasons({ contact, facts }: NodeRecord): HealthReason[] {
   if (facts.services.status === 'loading') return [healthReason('loading', 'still loading')];
   const readings = { 'machine status': facts.machineStatus, services: facts.services };
   return Object.entries(readings).flatMap(([name, loaded]) => {
-    const error = errorOf(loaded);
+    const error = getLoadError(loaded);
     return error && error.kind !== 'permission'
       ? [healthReason(`unread ${name}`, `${name} cannot be read`, error.message)]
       : [];
@@ -187,17 +187,17 @@ export function nodeAssessment(node: NodeRecord): Assessment {
   }
   const status = lastValue(facts.machineStatus);
   if (!status && !isNotAllowed(facts.machineStatus)) {
-    const error = contact.error ?? errorOf(facts.machineStatus);
+    const error = contact.error ?? getLoadError(facts.machineStatus);
     return {
       health: 'unknown',
       reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no response yet' }],
     };
   }
-  const problem = apiServerProblemOf(node);
+  const problem = getApiServerProblem(node);
   // All problems share one key, because a server in a crash loop alternates between them.
   const ofServer = problem ? [healthReason('api server', ...describeApiServerProblem(problem))] : [];
   const isUnread = problem?.kind === 'unread';
-  const degraded = [...signsOf(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];
+  const degraded = [...listSymptoms(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];
   const unread = [...unreadReasons(node), ...(isUnread ? ofServer : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };

@@ -1,6 +1,6 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import { minuteMs } from './duration.ts';
-import { identityOf } from './machine.ts';
+import { getNodeIdentity } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Describes what a command or a Kubernetes request does. */
@@ -70,7 +70,7 @@ export const outcomes = {
   notStarted: (reason: string): string => `not started: ${reason}`,
 } as const;
 
-function endOf(outcome: string): PastChange['end'] {
+function parseOutcome(outcome: string): PastChange['end'] {
   if (outcome === outcomes.done || outcome === outcomes.exited(0)) return 'succeeded';
   return /^(?:exit code \d|not started: )/.test(outcome) ? 'failed' : 'unknown';
 }
@@ -78,7 +78,7 @@ function endOf(outcome: string): PastChange['end'] {
 const isAddressing = (word: string | undefined): boolean => ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
 
 /** Returns every value of `--flag VALUE` and `--flag=VALUE`. */
-const valuesOf = (args: readonly string[], flag: string): readonly string[] =>
+const getFlagValues = (args: readonly string[], flag: string): readonly string[] =>
   args.flatMap((word, at) => {
     if (word === flag) return args.slice(at + 1, at + 2);
     return word.startsWith(`${flag}=`) ? [word.slice(flag.length + 1)] : [];
@@ -87,8 +87,8 @@ const valuesOf = (args: readonly string[], flag: string): readonly string[] =>
 const isOn = (args: readonly string[], flag: string): boolean => args.includes(flag) || args.includes(`${flag}=true`);
 
 function resetIn(args: readonly string[]): Deed {
-  const labels = valuesOf(args, '--system-labels-to-wipe').flatMap((value) => value.split(','));
-  const wipesSystem = !valuesOf(args, '--wipe-mode').includes('user-disks');
+  const labels = getFlagValues(args, '--system-labels-to-wipe').flatMap((value) => value.split(','));
+  const wipesSystem = !getFlagValues(args, '--wipe-mode').includes('user-disks');
   // Without labels, Talos wipes the whole system disk.
   const wipes = (label: string): boolean => wipesSystem && (labels.length === 0 || labels.includes(label));
   return {
@@ -99,8 +99,8 @@ function resetIn(args: readonly string[]): Deed {
 }
 
 function configurationIn(args: readonly string[], { summary }: AuditLine): Deed {
-  const [mode = 'auto'] = valuesOf(args, '--mode');
-  const seconds = /^(\d+)s$/.exec(valuesOf(args, '--timeout')[0] ?? '')?.[1];
+  const [mode = 'auto'] = getFlagValues(args, '--mode');
+  const seconds = /^(\d+)s$/.exec(getFlagValues(args, '--timeout')[0] ?? '')?.[1];
   return {
     kind: 'configure',
     mode,
@@ -119,7 +119,7 @@ function deedIn(args: readonly string[], line: AuditLine): Deed {
   if (isRead || isOn(args, '--dry-run')) return { kind: 'read' };
   switch (command) {
     case 'upgrade': {
-      const [image = ''] = valuesOf(args, '--image');
+      const [image = ''] = getFlagValues(args, '--image');
       return { kind: 'upgrade', version: /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null };
     }
     case 'reboot':
@@ -135,7 +135,7 @@ function deedIn(args: readonly string[], line: AuditLine): Deed {
     case 'upgrade-k8s':
       return { kind: 'manifests' };
     case 'bootstrap':
-      return { kind: valuesOf(args, '--recover-from').length > 0 ? 'restore' : 'other' };
+      return { kind: getFlagValues(args, '--recover-from').length > 0 ? 'restore' : 'other' };
     case 'etcd':
       return verb === 'remove-member' ? { kind: 'remove member', name: member, hosts } : { kind: 'other' };
     default:
@@ -185,7 +185,7 @@ export interface WhichCluster {
 }
 
 /** A line without a key belongs to the next cluster that logged under its name, or else to the name's current owner. */
-function linesOf(lines: readonly AuditLine[], { clusterKey, names }: WhichCluster): readonly AuditLine[] {
+function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: WhichCluster): readonly AuditLine[] {
   const nextKey = new Map<string, string>();
   const isOwn = (line: AuditLine): boolean => {
     if (line.clusterKey !== undefined) nextKey.set(line.cluster, line.clusterKey);
@@ -199,7 +199,7 @@ function linesOf(lines: readonly AuditLine[], { clusterKey, names }: WhichCluste
 export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): readonly PastChange[] {
   const changes: PastChange[] = [];
   const begun = new Map<string, number>();
-  for (const line of linesOf(lines, cluster)) {
+  for (const line of filterClusterLines(lines, cluster)) {
     const { at, node, machine = null, clusterKey = null } = line;
     // A resumed step ends in another process, so only the command can link an end to its start.
     const command = JSON.stringify([node, line.what]);
@@ -209,17 +209,17 @@ export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): r
       const meaning = requestIn(line.what) ?? commandIn(line);
       begun.set(command, changes.length);
       changes.push({ ...meaning, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
-    } else if (change) changes[index] = { ...change, endedAt: at, end: endOf(line.outcome) };
+    } else if (change) changes[index] = { ...change, endedAt: at, end: parseOutcome(line.outcome) };
   }
   return changes;
 }
 
 /** The finder accepts a machine's listed address or any other address that it has. */
 export function machineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
-  const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [hostOf(one), node] as const));
+  const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [toCanonicalHost(one), node] as const));
   const byOther = new Map(others);
   const byListed = new Map(nodes.map((node) => [node.address, node]));
-  return (address) => byListed.get(address) ?? byOther.get(hostOf(address));
+  return (address) => byListed.get(address) ?? byOther.get(toCanonicalHost(address));
 }
 
 /**
@@ -229,13 +229,13 @@ export function machineFinder(nodes: readonly NodeRecord[]): (address: string) =
  */
 export function placeChanges(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
   const machineAt = machineFinder(nodes);
-  const byId = new Map(nodes.map((node) => [identityOf(node), node]));
+  const byId = new Map(nodes.map((node) => [getNodeIdentity(node), node]));
   return changes.flatMap((change): PastChange[] => {
     if (change.node === null) return [change];
     const same = change.machine === null ? undefined : byId.get(change.machine);
     const there = same ?? machineAt(change.node);
     if (!there) return change.clusterKey === null ? [] : [change];
-    const isReplaced = !same && change.machine !== null && identityOf(there) !== null;
+    const isReplaced = !same && change.machine !== null && getNodeIdentity(there) !== null;
     // A member stays removed, regardless of which machine removed it.
     return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: there.address }];
   });

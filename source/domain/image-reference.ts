@@ -64,7 +64,7 @@ const schematicPattern = /^[0-9a-f]{64}$/;
  * Returns null for a custom image. Factory images are named ".../NAME/SCHEMATIC", and the default image and its mirrors
  * ".../siderolabs/installer".
  */
-export function installerOf({ repository }: ImageReference): Installer | null {
+export function parseInstallerName({ repository }: ImageReference): Installer | null {
   const parts = repository.split('/');
   const [last = '', before = ''] = parts.reverse();
   if (before === 'siderolabs' && last === 'installer') {
@@ -83,7 +83,7 @@ export function schematicIn({ repository }: ImageReference): string | null {
 }
 
 /** Returns everything before NAME/SCHEMATIC, e.g. "harbor.lan:8443/talos". */
-export function factoryOf({ registry, repository }: ImageReference): string {
+export function getFactoryLocation({ registry, repository }: ImageReference): string {
   const path = repository.split('/').slice(0, -2);
   return [...(registry === null ? [] : [registry]), ...path].join('/');
 }

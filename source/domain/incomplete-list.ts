@@ -1,19 +1,19 @@
-import { hostOf } from './address.ts';
-import { isMachineOf, type KubernetesMachine, type Member } from './kubernetes-nodes.ts';
+import { toCanonicalHost } from './address.ts';
+import { isSameKubernetesNode, type KubernetesMachine, type Member } from './kubernetes-nodes.ts';
 import { type Loaded, lastValue } from './loaded.ts';
-import { identityOf } from './machine.ts';
+import { getNodeIdentity } from './machine.ts';
 import { type NodeRecord, nodeName, roleOfNode } from './node.ts';
 
 /** The sets are built once, because large clusters run this test for every node, many times. */
-function listOf(members: readonly Member[]): (node: NodeRecord) => boolean {
+function createMemberMatcher(members: readonly Member[]): (node: NodeRecord) => boolean {
   const identities = new Set<string | null>(members.map(({ nodeId }) => nodeId));
-  const hosts = new Set(members.flatMap(({ addresses }) => addresses.map(hostOf)));
-  return (node) => identities.has(identityOf(node)) || hosts.has(hostOf(node.address));
+  const hosts = new Set(members.flatMap(({ addresses }) => addresses.map(toCanonicalHost)));
+  return (node) => identities.has(getNodeIdentity(node)) || hosts.has(toCanonicalHost(node.address));
 }
 
 /** If Kubernetes was read, its list is authoritative, because it includes every worker. */
 function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMachine[]): string | null {
-  const missing = machines.find((machine) => !nodes.some((node) => isMachineOf(node, machine)));
+  const missing = machines.find((machine) => !nodes.some((node) => isSameKubernetesNode(node, machine)));
   if (!missing) return null;
   return `Kubernetes also lists ${missing.name}${missing.ready ? '' : ', which is not ready'}`;
 }
@@ -34,9 +34,9 @@ export function explainIncompleteList(
   if (machines !== null) return missingIn(nodes, machines);
   // With discovery on, a node lists at least itself, so an empty list means that the user turned it off.
   if (members === null || members.length === 0) return null;
-  const isListed = listOf(members);
+  const isListed = createMemberMatcher(members);
   const unlisted = nodes.find(
-    (node) => node.contact.state === 'answering' && identityOf(node) !== null && !isListed(node),
+    (node) => node.contact.state === 'answering' && getNodeIdentity(node) !== null && !isListed(node),
   );
   return unlisted ? `Talos discovery does not list ${nodeName(unlisted)}` : null;
 }

@@ -63,7 +63,7 @@ function afterBoot({ running, other, upgrade }: Replayed, { at, version }: Versi
 }
 
 /** Replays one machine's changes and its boots from the timeline, up to the `current` boot. */
-export function installationsOf(
+export function inferInstallations(
   changes: readonly PastChange[],
   boots: readonly VersionBoot[],
   current: VersionBoot,
@@ -93,7 +93,7 @@ function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpg
 }
 
 /** `defaultVersion` is the version of the boot loader's default entry, or null if it is unknown. */
-export function nextBootOf(
+export function predictNextBoot(
   running: string,
   defaultVersion: string | null,
   { upgrade }: Installations,

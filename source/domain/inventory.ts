@@ -1,9 +1,9 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import { type AddressHints, rankAddresses } from './choose-address.ts';
-import { memberIdOf } from './etcd.ts';
-import { isDiscoveryPartial, kubernetesNameOf, type Lists, onlyInKubernetes } from './kubernetes-nodes.ts';
+import { findEtcdMemberId } from './etcd.ts';
+import { getKubernetesName, isDiscoveryPartial, type Lists, onlyInKubernetes } from './kubernetes-nodes.ts';
 import { lastValue } from './loaded.ts';
-import { identityOf } from './machine.ts';
+import { getNodeIdentity } from './machine.ts';
 import { type NodeRecord, type NodeSource, newNode, type Role, triesUntilUnhealthy } from './node.ts';
 import { compareNames } from './order.ts';
 
@@ -28,7 +28,7 @@ function announcements(lists: Lists): readonly Announcement[] {
     ({ addresses, ...member }): Announcement => ({
       ...member,
       source: 'members',
-      addresses: addresses.map(hostOf),
+      addresses: addresses.map(toCanonicalHost),
       memberId: null,
     }),
   );
@@ -37,7 +37,7 @@ function announcements(lists: Lists): readonly Announcement[] {
       source: 'etcd',
       hostname: member.hostname || null,
       role: 'controlplane',
-      addresses: member.hosts.map(hostOf),
+      addresses: member.hosts.map(toCanonicalHost),
       nodeId: null,
       memberId: member.id,
     }),
@@ -49,7 +49,7 @@ function announcements(lists: Lists): readonly Announcement[] {
       source: 'kubernetes',
       hostname: name,
       role,
-      addresses: addresses.map(hostOf),
+      addresses: addresses.map(toCanonicalHost),
       nodeId: null,
       memberId: null,
     }),
@@ -62,9 +62,10 @@ function isStandIn(node: NodeRecord, lists: Lists): boolean {
   const onlyEndpoint = node.sources.length === 1 && node.sources[0] === 'endpoint';
   const members = lists.members ?? [];
   if (!onlyEndpoint || members.length === 0) return false;
-  const host = hostOf(node.address);
+  const host = toCanonicalHost(node.address);
   return !members.some(
-    ({ addresses, hostname }) => hostOf(hostname) === host || addresses.some((one) => hostOf(one) === host),
+    ({ addresses, hostname }) =>
+      toCanonicalHost(hostname) === host || addresses.some((one) => toCanonicalHost(one) === host),
   );
 }
 
@@ -76,9 +77,9 @@ function sharedHosts({ members, etcdMembers }: Lists): ReadonlySet<string> {
     if ((seen.get(host) ?? machine) !== machine) shared.add(host);
     seen.set(host, machine);
   };
-  for (const { addresses, nodeId } of members ?? []) for (const one of addresses) note(hostOf(one), nodeId);
+  for (const { addresses, nodeId } of members ?? []) for (const one of addresses) note(toCanonicalHost(one), nodeId);
   seen.clear();
-  for (const { hosts, id } of etcdMembers ?? []) for (const one of hosts) note(hostOf(one), id);
+  for (const { hosts, id } of etcdMembers ?? []) for (const one of hosts) note(toCanonicalHost(one), id);
   return shared;
 }
 
@@ -88,8 +89,8 @@ export function addressHints(nodes: readonly NodeRecord[], lists: Lists): Addres
   const near = named.length > 0 ? named : nodes.filter(isReachable);
   return {
     shared: sharedHosts(lists),
-    etcdHosts: new Set((lists.etcdMembers ?? []).flatMap(({ hosts }) => hosts.map(hostOf))),
-    near: [...new Set(near.map(({ address }) => hostOf(address)))].slice(0, maxNearbyHosts),
+    etcdHosts: new Set((lists.etcdMembers ?? []).flatMap(({ hosts }) => hosts.map(toCanonicalHost))),
+    near: [...new Set(near.map(({ address }) => toCanonicalHost(address)))].slice(0, maxNearbyHosts),
   };
 }
 
@@ -105,19 +106,19 @@ function isSame(
   lists: Lists,
   { shared }: Pick<AddressHints, 'shared'>,
 ): boolean {
-  const identity = identityOf(node);
+  const identity = getNodeIdentity(node);
   if (listed.nodeId && identity) return listed.nodeId === identity;
-  if (listed.memberId && memberIdOf(node, lists.etcdMembers) === listed.memberId) return true;
-  if (listed.source === 'kubernetes' && kubernetesNameOf(node) === listed.hostname) return true;
-  const host = hostOf(node.address);
+  if (listed.memberId && findEtcdMemberId(node, lists.etcdMembers) === listed.memberId) return true;
+  if (listed.source === 'kubernetes' && getKubernetesName(node) === listed.hostname) return true;
+  const host = toCanonicalHost(node.address);
   const known = [host, ...node.announced.addresses];
   const isKnown = (address: string): boolean => known.includes(address) && !shared.has(address);
-  return listed.addresses.some(isKnown) || nameOf(listed) === host;
+  return listed.addresses.some(isKnown) || getNormalizedHostname(listed) === host;
 }
 
 /** Host names are case-insensitive. */
-function nameOf({ hostname }: Announcement): string | null {
-  return hostname === null ? null : hostOf(hostname);
+function getNormalizedHostname({ hostname }: Announcement): string | null {
+  return hostname === null ? null : toCanonicalHost(hostname);
 }
 
 function withAnnouncement(node: NodeRecord, listed: Announcement, isFirst: boolean): NodeRecord {
@@ -156,20 +157,20 @@ function isTaken(
   { fixed, isPartial }: { readonly fixed: boolean; readonly isPartial: boolean },
 ): boolean {
   if (!row && (fixed || listed.addresses.length === 0)) return false;
-  return isPartial || mayBeOf(row, listed);
+  return isPartial || canMatchNode(row, listed);
 }
 
 /** A machine has left if it came only from the lists, is no longer in any of them and does not respond. */
 function hasLeft(node: NodeRecord, listed: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
   const onlyListed = node.sources.every((source) => listSources.includes(source));
   if (!onlyListed || node.contact.failures < triesUntilUnhealthy || !lists.members) return false;
-  return !listed.some((announcement) => mayBeOf(node, announcement) && isSame(node, announcement, lists, hints));
+  return !listed.some((announcement) => canMatchNode(node, announcement) && isSame(node, announcement, lists, hints));
 }
 
 const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
 
 /** The Node object of a machine that left discovery may stay forever. */
-function mayBeOf(node: NodeRecord | undefined, { source }: Announcement): boolean {
+function canMatchNode(node: NodeRecord | undefined, { source }: Announcement): boolean {
   return source !== 'kubernetes' || (node?.sources.includes('kubernetes') ?? false);
 }
 
@@ -198,7 +199,7 @@ function isUnproven(node: NodeRecord): boolean {
 /** Two spellings of one address are the same node. */
 function withoutSpellings(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const seen = new Set<string>();
-  return nodes.filter(({ address }) => !seen.has(hostOf(address)) && seen.add(hostOf(address)));
+  return nodes.filter(({ address }) => !seen.has(toCanonicalHost(address)) && seen.add(toCanonicalHost(address)));
 }
 
 /** Finds the rows of a listed machine by any of its names, without scanning all rows. */
@@ -218,21 +219,21 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
   };
   const register: Register = {
     find(listed) {
-      const names = [listed.nodeId, listed.memberId, nameOf(listed), ...listed.addresses];
+      const names = [listed.nodeId, listed.memberId, getNormalizedHostname(listed), ...listed.addresses];
       const found = new Set(names.flatMap((name) => (name === null ? [] : (byName.get(name) ?? []))));
       const same = [...found].filter((index) => {
         const node = records[index];
         // A reinstalled machine has a new identity at its old address, and an address has only one row.
-        return node && (isSame(node, listed, lists, hints) || listed.addresses[0] === hostOf(node.address));
+        return node && (isSame(node, listed, lists, hints) || listed.addresses[0] === toCanonicalHost(node.address));
       });
       return same.sort((a, b) => a - b);
     },
     put(node, index) {
       records[index] = node;
-      const host = hostOf(node.address);
-      const names = [host, ...node.announced.addresses, identityOf(node)];
-      for (const name of [...names, memberIdOf(node, lists.etcdMembers)]) if (name) add(name, index);
-      add(hostOf(kubernetesNameOf(node) ?? host), index);
+      const host = toCanonicalHost(node.address);
+      const names = [host, ...node.announced.addresses, getNodeIdentity(node)];
+      for (const name of [...names, findEtcdMemberId(node, lists.etcdMembers)]) if (name) add(name, index);
+      add(toCanonicalHost(getKubernetesName(node) ?? host), index);
     },
   };
   nodes.forEach(register.put);

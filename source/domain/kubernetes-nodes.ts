@@ -1,7 +1,7 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import type { EtcdMember } from './etcd.ts';
 import { lastValue } from './loaded.ts';
-import { hostnameOf, type NodeRecord, type Role } from './node.ts';
+import { getHostname, type NodeRecord, type Role } from './node.ts';
 
 /** A machine as Kubernetes knows it. */
 export interface KubernetesMachine {
@@ -20,8 +20,8 @@ export interface KubernetesMachine {
   }[];
 }
 
-export function kubernetesNameOf(node: NodeRecord): string | null {
-  return lastValue(node.facts.kubernetes)?.name ?? hostnameOf(node);
+export function getKubernetesName(node: NodeRecord): string | null {
+  return lastValue(node.facts.kubernetes)?.name ?? getHostname(node);
 }
 
 /**
@@ -53,10 +53,12 @@ export interface Lists {
 export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): readonly KubernetesMachine[] {
   if (!kubernetes) return [];
   const listed = new Set([
-    ...(members ?? []).flatMap(({ hostname, addresses }) => [hostname, ...addresses].map(hostOf)),
-    ...(etcdMembers ?? []).flatMap(({ hostname, hosts }) => [hostname, ...hosts].map(hostOf)),
+    ...(members ?? []).flatMap(({ hostname, addresses }) => [hostname, ...addresses].map(toCanonicalHost)),
+    ...(etcdMembers ?? []).flatMap(({ hostname, hosts }) => [hostname, ...hosts].map(toCanonicalHost)),
   ]);
-  return kubernetes.filter(({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(hostOf(one))));
+  return kubernetes.filter(
+    ({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(toCanonicalHost(one))),
+  );
 }
 
 /**
@@ -67,7 +69,7 @@ export function isDiscoveryPartial(lists: Lists): boolean {
   return (lists.members ?? []).length === 0 || onlyInKubernetes(lists).some(({ ready }) => ready);
 }
 
-export function isMachineOf(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {
-  const own = [hostOf(node.address), ...node.announced.addresses];
-  return kubernetesNameOf(node) === name || addresses.some((address) => own.includes(hostOf(address)));
+export function isSameKubernetesNode(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {
+  const own = [toCanonicalHost(node.address), ...node.announced.addresses];
+  return getKubernetesName(node) === name || addresses.some((address) => own.includes(toCanonicalHost(address)));
 }

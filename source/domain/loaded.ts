@@ -18,13 +18,13 @@ export function lastValue<T>(loaded: Loaded<T>): T | null {
 }
 
 /** Returns the error of the last read, or null if it succeeded or is still running. */
-export function errorOf(loaded: Loaded<unknown>): Failure | null {
+export function getLoadError(loaded: Loaded<unknown>): Failure | null {
   return loaded.status === 'stale' || loaded.status === 'failed' ? loaded.error : null;
 }
 
 /** A value that the talosconfig's role may not read is shown as "not allowed" rather than as an error. */
 export function isNotAllowed(loaded: Loaded<unknown>): boolean {
-  return errorOf(loaded)?.kind === 'permission';
+  return getLoadError(loaded)?.kind === 'permission';
 }
 
 /** Returns the state after a successful read. An unchanged value keeps its object, so nothing re-renders. */
@@ -35,7 +35,7 @@ export function withValue<T>(previous: Loaded<T>, value: T, at: number, same: (a
 
 /** Returns the state after a failed read. An unchanged failure keeps its object. */
 export function withError<T>(previous: Loaded<T>, error: Failure, at: number): Loaded<T> {
-  const before = errorOf(previous);
+  const before = getLoadError(previous);
   if (before && before.kind === error.kind && before.message === error.message) return previous;
   if (previous.status === 'ok') return { status: 'stale', value: previous.value, at, error };
   if (previous.status === 'stale') return { ...previous, error };

@@ -9,7 +9,7 @@ export interface Machine {
 }
 
 /** Returns the node ID that the machine reports itself, or else the one from discovery. */
-export function identityOf(node: NodeRecord): string | null {
+export function getNodeIdentity(node: NodeRecord): string | null {
   return lastValue(node.facts.identity) ?? node.announced.nodeId ?? null;
 }
 
@@ -22,7 +22,7 @@ export function explainMachineMismatch(
 ): string | null {
   if (meant.identity === null || meant.identity === answering) return null;
   // This address's row may still have the previous machine's name.
-  const owner = nodes.find((node) => node.address !== address && identityOf(node) === answering);
+  const owner = nodes.find((node) => node.address !== address && getNodeIdentity(node) === answering);
   const now = owner ? nodeName(owner) : 'another machine';
   return `${address} now points to ${now}, not to ${meant.name}; use an address that only ${meant.name} has`;
 }

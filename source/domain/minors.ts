@@ -14,7 +14,7 @@ export function isStable(version: string): boolean {
 }
 
 /** Returns "1.13" for "v1.13.9", or null if the text is not a version. */
-export function minorOf(version: string): string | null {
+export function getMinorVersion(version: string): string | null {
   const parsed = parse(version);
   return parsed && `${parsed.major}.${parsed.minor}`;
 }
@@ -43,6 +43,6 @@ export function minorAfter(minor: string, count = 1): string | null {
 
 /** Returns null if the version is unknown or invalid. */
 export function isFrom(minor: string, version: string | null): boolean | null {
-  const own = version === null ? null : minorOf(version);
+  const own = version === null ? null : getMinorVersion(version);
   return own === null ? null : compareMinors(own, minor) >= 0;
 }

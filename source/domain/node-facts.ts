@@ -1,14 +1,14 @@
-import { type EtcdSummary, memberIdOf } from './etcd.ts';
+import { type EtcdSummary, findEtcdMemberId } from './etcd.ts';
 import { lastValue } from './loaded.ts';
 import { type NodeRecord, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
 /** Returns e.g. "v1.13.1", or null if the version is unknown. */
-export function talosVersionOf(node: NodeRecord): string | null {
+export function getTalosVersion(node: NodeRecord): string | null {
   return lastValue(node.facts.version)?.talosVersion ?? null;
 }
 
 /** Returns e.g. "v1.34.1", or null if the version is unknown. */
-export function kubernetesVersionOf(node: NodeRecord): string | null {
+export function getKubernetesVersion(node: NodeRecord): string | null {
   return lastValue(node.facts.kubernetesVersion);
 }
 
@@ -33,11 +33,11 @@ export function isControlPlane(node: NodeRecord): boolean {
 
 /** Returns the ID of the node's etcd member, or null if there is none or it is unknown. */
 export function memberOn(node: NodeRecord, etcd: EtcdSummary): string | null {
-  return memberIdOf(node, null) ?? etcd.members?.find(({ address }) => address === node.address)?.id ?? null;
+  return findEtcdMemberId(node, null) ?? etcd.members?.find(({ address }) => address === node.address)?.id ?? null;
 }
 
 /** Returns the address of the etcd leader's node, or null if it is unknown. */
-export function leaderAddressOf(nodes: readonly NodeRecord[], etcd: EtcdSummary): string | null {
+export function findLeaderAddress(nodes: readonly NodeRecord[], etcd: EtcdSummary): string | null {
   const { leaderId } = etcd;
   if (leaderId === null) return null;
   return nodes.find((node) => memberOn(node, etcd) === leaderId)?.address ?? null;

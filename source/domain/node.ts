@@ -211,23 +211,23 @@ export interface NodeRecord {
 }
 
 /** Returns null once the node's current name is known. */
-export function rememberedOf(node: NodeRecord): Remembered | null {
-  return hostnameOf(node) === null ? (node.remembered ?? null) : null;
+export function getCachedNodeInfo(node: NodeRecord): Remembered | null {
+  return getHostname(node) === null ? (node.remembered ?? null) : null;
 }
 
 /** Other machines may have the same host name. */
-export function hostnameOf(node: NodeRecord): string | null {
+export function getHostname(node: NodeRecord): string | null {
   return lastValue(node.facts.hostname) ?? node.announced.hostname;
 }
 
 /** Returns a unique name: the host name, or the address if the host name is unknown or shared. */
 export function nodeName(node: NodeRecord): string {
-  return (node.sharesName ? null : hostnameOf(node)) ?? node.address;
+  return (node.sharesName ? null : getHostname(node)) ?? node.address;
 }
 
 /** Returns e.g. "ryzen (10.0.0.1)", or only the address while the name is unknown. */
 export function nameWithAddress(node: NodeRecord): string {
-  const name = hostnameOf(node);
+  const name = getHostname(node);
   return name === null || name === node.address ? node.address : `${name} (${node.address})`;
 }
 
@@ -239,12 +239,12 @@ export function roleOfNode(node: NodeRecord): Role | null {
 }
 
 /** Returns the last boot marker that was read, or null if it is unknown. It changes with every boot. */
-export function bootMarkerOf(node: NodeRecord | undefined): string | null {
+export function getBootMarker(node: NodeRecord | undefined): string | null {
   return (node && lastValue(node.facts.machineStatus)?.bootMarker) ?? null;
 }
 
 export function hasBooted(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
-  const [old, current] = [bootMarkerOf(before), bootMarkerOf(now)];
+  const [old, current] = [getBootMarker(before), getBootMarker(now)];
   return Boolean(old && current && old !== current);
 }
 

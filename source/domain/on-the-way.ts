@@ -35,7 +35,7 @@ export function bootedAt({ facts, clockDifferenceMs }: NodeRecord): number | nul
  * Returns e.g. "booting for 1 h: ext-iscsid waiting: …", or null if the boot may still finish. A stuck machine still
  * accepts a reboot, an upgrade or a new configuration, which may fix it (`sequenceTakeOver` in Talos).
  */
-export function stuckOf(node: NodeRecord, now: number): string | null {
+export function explainStuckBoot(node: NodeRecord, now: number): string | null {
   const status = lastValue(node.facts.machineStatus);
   const since = bootedAt(node);
   if (status?.stage !== 'booting' || since === null || now - since < freshBoot) return null;

@@ -9,14 +9,14 @@ export const compareNames = natural.compare;
  */
 export function ordered<T, K>(
   items: readonly T[],
-  keyOf: (item: T) => K | null,
+  getKey: (item: T) => K | null,
   compare: (a: K, b: K) => number,
   descending: boolean,
 ): readonly T[] {
   const known: { readonly item: T; readonly key: K }[] = [];
   const unknown: T[] = [];
   for (const item of items) {
-    const key = keyOf(item);
+    const key = getKey(item);
     if (key === null) unknown.push(item);
     else known.push({ item, key });
   }

@@ -1,9 +1,9 @@
-import { hostOf, isAddress, type LinkAddress } from './address.ts';
+import { isAddress, type LinkAddress, toCanonicalHost } from './address.ts';
 import { nearness, rankAddresses } from './choose-address.ts';
-import { memberIdOf } from './etcd.ts';
+import { findEtcdMemberId } from './etcd.ts';
 import { addressHints } from './inventory.ts';
-import { kubernetesNameOf, type Lists } from './kubernetes-nodes.ts';
-import { identityOf } from './machine.ts';
+import { getKubernetesName, type Lists } from './kubernetes-nodes.ts';
+import { getNodeIdentity } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
 export interface OtherAddresses {
@@ -43,23 +43,25 @@ export function keptAddresses(
   const hasNetwork = (one: string): boolean => !one.endsWith(one.includes(':') ? '/128' : '/32');
   const isKept = listed.some(
     ({ address, link }) =>
-      hostOf(address) === host && !isOfMany(link, platform) && (hasNetwork(address) || ofOneMachine.test(link)),
+      toCanonicalHost(address) === host &&
+      !isOfMany(link, platform) &&
+      (hasNetwork(address) || ofOneMachine.test(link)),
   );
-  const hosts = ofKubelet.map(hostOf);
+  const hosts = ofKubelet.map(toCanonicalHost);
   return isKept || hosts.includes(host) ? [host] : hosts;
 }
 
 /** The lookup returns no hosts for a null key. */
 function hostsBy<T>(
   all: readonly T[] | null | undefined,
-  keyOf: (one: T) => string,
+  getKey: (one: T) => string,
   addressesOf: (one: T) => readonly string[],
 ): (key: string | null) => readonly string[] {
   const hosts = new Map<string, string[]>();
   for (const one of all ?? []) {
-    const known = hosts.get(keyOf(one)) ?? [];
-    known.push(...addressesOf(one).map(hostOf));
-    hosts.set(keyOf(one), known);
+    const known = hosts.get(getKey(one)) ?? [];
+    known.push(...addressesOf(one).map(toCanonicalHost));
+    hosts.set(getKey(one), known);
   }
   return (key) => (key === null ? undefined : hosts.get(key)) ?? [];
 }
@@ -67,7 +69,7 @@ function hostsBy<T>(
 /** Finds addresses by a machine's node ID, etcd member ID and Kubernetes name. One lookup serves many machines. */
 export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: NodeRecord) => OtherAddresses {
   const hints = addressHints(nodes, lists);
-  const used = new Map(nodes.map((node) => [hostOf(node.address), identityOf(node)]));
+  const used = new Map(nodes.map((node) => [toCanonicalHost(node.address), getNodeIdentity(node)]));
   const discovered = hostsBy(
     lists.members,
     ({ nodeId }) => nodeId,
@@ -85,10 +87,10 @@ export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: 
   );
 
   return (node) => {
-    const host = hostOf(node.address);
-    const identity = identityOf(node);
+    const host = toCanonicalHost(node.address);
+    const identity = getNodeIdentity(node);
     const listed = discovered(identity);
-    const peers = inEtcd(memberIdOf(node, lists.etcdMembers));
+    const peers = inEtcd(findEtcdMemberId(node, lists.etcdMembers));
     const known = [...peers, ...listed];
     // etcd keeps the address that a machine had when its member first started.
     const current = peers.filter((peer) => listed.length === 0 || listed.includes(peer));
@@ -98,7 +100,7 @@ export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: 
     const isElsewhere = known.length > 0 && !known.includes(host);
     const isDoubtful = isAddress(host) && (isVirtual(host) || isElsewhere);
     const others = rankAddresses(
-      [...new Set([...known, ...inKubernetes(kubernetesNameOf(node))])].filter(
+      [...new Set([...known, ...inKubernetes(getKubernetesName(node))])].filter(
         (one) => isAddress(one) && one !== host && !hints.shared.has(one),
       ),
       hints,

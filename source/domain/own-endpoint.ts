@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from './address.ts';
+import { isAddress, toCanonicalHost } from './address.ts';
 import type { Lists, Member } from './kubernetes-nodes.ts';
 import { type NodeRecord, roleOfNode } from './node.ts';
 import type { OtherAddresses } from './other-addresses.ts';
@@ -12,11 +12,12 @@ const loopback = /^(127\.|::1$)/;
  * @param members - the cluster's own list of machines, which must have been read. `nodes` may be a subset.
  */
 export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[], members: readonly Member[]): boolean {
-  const host = hostOf(endpoint);
+  const host = toCanonicalHost(endpoint);
   if (!isAddress(host) || loopback.test(host)) return false;
-  const isListed = members.some(({ addresses }) => addresses.some((address) => hostOf(address) === host));
+  const isListed = members.some(({ addresses }) => addresses.some((address) => toCanonicalHost(address) === host));
   return (
-    !isListed && !nodes.some(({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host))
+    !isListed &&
+    !nodes.some(({ address, announced }) => toCanonicalHost(address) === host || announced.addresses.includes(host))
   );
 }
 
@@ -40,14 +41,14 @@ export function endpointsInstead(
     readonly addressesOf: (node: NodeRecord) => OtherAddresses;
   },
 ): readonly string[] {
-  const host = hostOf(endpoint);
+  const host = toCanonicalHost(endpoint);
   if (!isAddress(host) || loopback.test(host) || !lists.etcdMembers) return [];
-  const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((one) => hostOf(one) === host));
+  const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((one) => toCanonicalHost(one) === host));
   if (isMember) return [];
   const able = nodes.filter((node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane');
-  const isOfNode = nodes.some((node) => hostOf(node.address) === host && !addressesOf(node).isVirtual);
+  const isOfNode = nodes.some((node) => toCanonicalHost(node.address) === host && !addressesOf(node).isVirtual);
   if (isOfNode) return [];
   return [...new Set(able.flatMap((node) => addressesOf(node).own ?? []))]
-    .filter((one) => isAddress(hostOf(one)) && one !== target)
+    .filter((one) => isAddress(toCanonicalHost(one)) && one !== target)
     .slice(0, maxFallbackEndpoints);
 }

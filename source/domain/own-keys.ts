@@ -28,10 +28,10 @@ export function withOwnKeys<Row extends Keyed>(table: readonly Row[], own: OwnKe
     const at = mainKey(row);
     return { row, at, main: own[row.name ?? ''] ?? row.keys[at] };
   });
-  const placesOf = ({ row, main }: (typeof chosen)[number]): readonly string[] =>
+  const listSlots = ({ row, main }: (typeof chosen)[number]): readonly string[] =>
     row.focus.map((place) => `${place} ${main}`);
-  const taken = new Set(chosen.flatMap(placesOf));
-  const given = new Set(chosen.filter(({ row }) => own[row.name ?? ''] !== undefined).flatMap(placesOf));
+  const taken = new Set(chosen.flatMap(listSlots));
+  const given = new Set(chosen.filter(({ row }) => own[row.name ?? ''] !== undefined).flatMap(listSlots));
   return chosen.map(({ row, at: main, main: key }) => ({
     ...row,
     keys: row.keys.flatMap((one, at) => {

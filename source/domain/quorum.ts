@@ -9,7 +9,7 @@ export interface Quorum {
 }
 
 /** `voters` excludes learners. `healthyVoters` counts only voters that are started, healthy and reachable. */
-export function quorumOf(voters: number, healthyVoters: number): Quorum {
+export function computeQuorum(voters: number, healthyVoters: number): Quorum {
   const needed = Math.floor(voters / 2) + 1;
   return {
     needed,

@@ -1,7 +1,7 @@
 import parse from 'semver/functions/parse.js';
 import { dayMs } from './duration.ts';
 import { type KubernetesReleases, kubernetesReleases } from './kubernetes-releases.ts';
-import { compareMinors, isStable, isVersion, minorOf } from './minors.ts';
+import { compareMinors, getMinorVersion, isStable, isVersion } from './minors.ts';
 import { compareVersions } from './versions.ts';
 
 /** This range of Talos or Kubernetes minors includes both ends, e.g. "1.31" and "1.36". */
@@ -86,8 +86,8 @@ export const releases: ReleaseTable = {
   kubernetes: kubernetesReleases,
 };
 
-export function releaseOf(table: ReleaseTable, versionOrMinor: string): Release | null {
-  const minor = minorOf(versionOrMinor) ?? versionOrMinor;
+export function findRelease(table: ReleaseTable, versionOrMinor: string): Release | null {
+  const minor = getMinorVersion(versionOrMinor) ?? versionOrMinor;
   return table.releases.find((release) => release.minor === minor) ?? null;
 }
 
@@ -97,11 +97,14 @@ export function isWithdrawn(table: ReleaseTable, version: string): boolean {
 
 /** Skips withdrawn patches. Returns null if the table has no stable patch of the minor. */
 export function latestStable(table: ReleaseTable, minor: string): string | null {
-  const latest = releaseOf(table, minor)?.latest ?? '';
+  const latest = findRelease(table, minor)?.latest ?? '';
   if (!isStable(latest)) return null;
   if (!isWithdrawn(table, latest)) return latest;
   // Patches are numbered without gaps.
-  const before = Array.from({ length: parse(latest)?.patch ?? 0 }, (_, patch) => `v${minorOf(latest)}.${patch}`);
+  const before = Array.from(
+    { length: parse(latest)?.patch ?? 0 },
+    (_, patch) => `v${getMinorVersion(latest)}.${patch}`,
+  );
   return before.findLast((version) => !isWithdrawn(table, version)) ?? null;
 }
 
@@ -113,10 +116,10 @@ export function withdrawal(table: ReleaseTable, version: string): { reason: stri
 }
 
 /** Only stable patches count. Talos' defaults are included because they may be newer than the Kubernetes list. */
-export function kubernetesPatchOf(table: ReleaseTable, minor: string): string | null {
+export function findLatestKubernetesPatch(table: ReleaseTable, minor: string): string | null {
   const defaults = table.releases.map(({ kubernetes }) => kubernetes ?? '');
   const all = [...defaults, ...table.kubernetes.releases.map(({ latest }) => latest)];
-  const known = all.filter((version) => isStable(version) && minorOf(version) === minor);
+  const known = all.filter((version) => isStable(version) && getMinorVersion(version) === minor);
   return known.sort(compareVersions).at(-1) ?? null;
 }
 

@@ -1,7 +1,7 @@
-import { hostOf } from './address.ts';
+import { toCanonicalHost } from './address.ts';
 import type { Nodes } from './inventory.ts';
 import { lastValue } from './loaded.ts';
-import { hostnameOf, type NodeRecord } from './node.ts';
+import { getHostname, type NodeRecord } from './node.ts';
 
 /** Two addresses of the same machine share a host name, which is not a conflict. */
 function isOneMachine(nodes: readonly NodeRecord[]): boolean {
@@ -11,8 +11,8 @@ function isOneMachine(nodes: readonly NodeRecord[]): boolean {
 
 /** Returns the addresses of nodes whose host name another machine also has. */
 function sharedNames({ ids, byId }: Nodes): ReadonlySet<string> {
-  const known = ids.flatMap((id) => byId[id] ?? []).filter((node) => hostnameOf(node) !== null);
-  const byName = Map.groupBy(known, (node) => hostOf(hostnameOf(node) ?? ''));
+  const known = ids.flatMap((id) => byId[id] ?? []).filter((node) => getHostname(node) !== null);
+  const byName = Map.groupBy(known, (node) => toCanonicalHost(getHostname(node) ?? ''));
   const shared = [...byName.values()].filter((nodes) => nodes.length > 1 && !isOneMachine(nodes));
   return new Set(shared.flat().map(({ address }) => address));
 }

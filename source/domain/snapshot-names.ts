@@ -2,24 +2,25 @@
 export interface SnapshotOwner {
   /** This name is used for new files and is safe in a file name. */
   readonly name: string;
-  /** This is derived from the talosconfig's CA (see `clusterKeyOf`), and is null if there is no CA. */
+  /** This is derived from the talosconfig's CA (see `computeClusterKey`), and is null if there is no CA. */
   readonly key: string | null;
   /** A file without a fingerprint may also be named after one of these, e.g. the context. */
   readonly aliases: readonly string[];
 }
 
 /** The fingerprint is the part of the cluster's key that appears in file names. */
-export const fingerprintOf = ({ key }: Pick<SnapshotOwner, 'key'>): string | null => key?.slice(0, 8) ?? null;
+export const getClusterFingerprint = ({ key }: Pick<SnapshotOwner, 'key'>): string | null => key?.slice(0, 8) ?? null;
 
-function suffixOf(owner: Pick<SnapshotOwner, 'key'>): string {
-  const fingerprint = fingerprintOf(owner);
+function formatFingerprintSuffix(owner: Pick<SnapshotOwner, 'key'>): string {
+  const fingerprint = getClusterFingerprint(owner);
   return fingerprint === null ? '' : `-${fingerprint}`;
 }
 
 /** Returns e.g. "2026-12-21T08-20-06.123Z", so that names sort by time. */
 const exactTime = (at: number): string => new Date(at).toISOString().replaceAll(':', '-');
 
-const startOf = ({ name }: SnapshotOwner, at: number): string => `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
+const formatBackupPrefix = ({ name }: SnapshotOwner, at: number): string =>
+  `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
 
 /** These changes save a snapshot first. The reason in its name distinguishes it from the user's own snapshots. */
 export type SnapshotOccasion = 'replace' | 'wipe';
@@ -32,22 +33,23 @@ export const occasionName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
   before: SnapshotOccasion,
-): string => `etcd-${owner.name}-${exactTime(at)}-r${revision}${suffixOf(owner)}-before-${before}.db`;
+): string => `etcd-${owner.name}-${exactTime(at)}-r${revision}${formatFingerprintSuffix(owner)}-before-${before}.db`;
 
 /** Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-3fa91c07.db". `--keep` deletes only such files. */
 export const backupName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
   isEncrypted: boolean,
-): string => `${startOf(owner, at)}-r${revision}${suffixOf(owner)}.db${isEncrypted ? '.age' : ''}`;
+): string =>
+  `${formatBackupPrefix(owner, at)}-r${revision}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
 
 /** A backup has this name until it is verified and its revision is known. */
 export const unfinishedName = (owner: SnapshotOwner, at: number): string =>
-  `${startOf(owner, at)}${suffixOf(owner)}.unfinished`;
+  `${formatBackupPrefix(owner, at)}${formatFingerprintSuffix(owner)}.unfinished`;
 
 /** Returns e.g. "etcd-homelab-apply-2026-12-21T08-20-06.123Z-3fa91c07.db", for a run or as a suggested path. */
 export const singleName = (owner: Pick<SnapshotOwner, 'name' | 'key'>, at: number): string =>
-  `etcd-${owner.name}-${exactTime(at)}${suffixOf(owner)}.db`;
+  `etcd-${owner.name}-${exactTime(at)}${formatFingerprintSuffix(owner)}.db`;
 
 export interface SnapshotName {
   readonly file: string;
@@ -96,8 +98,8 @@ const roleInFile = /^(?:admin|operator|reader|etcd-backup)-/;
 /** `likely` means that only the cluster name matches, which another cluster may share. */
 export type Ownership = 'proven' | 'likely' | 'other' | 'unknown';
 
-export function ownershipOf({ cluster, fingerprint }: SnapshotName, owner: SnapshotOwner): Ownership {
-  const own = fingerprintOf(owner);
+export function getSnapshotOwnership({ cluster, fingerprint }: SnapshotName, owner: SnapshotOwner): Ownership {
+  const own = getClusterFingerprint(owner);
   if (fingerprint !== null && own !== null) return fingerprint === own ? 'proven' : 'other';
   const names = [owner.name, ...owner.aliases];
   return names.includes(cluster) || names.includes(cluster.replace(roleInFile, '')) ? 'likely' : 'unknown';

@@ -4,12 +4,12 @@ export function counted(count: number, noun: string): string {
 }
 
 /** Returns text such as "both nodes" or "all 5 nodes". */
-export function allOf(count: number, noun: string): string {
+export function formatAllCount(count: number, noun: string): string {
   return count === 1 ? `the ${noun}` : `${count === 2 ? 'both' : `all ${count}`} ${noun}s`;
 }
 
 /** Returns text such as "2 of 3 nodes". If the total is one, it returns "1 node" or "no node". */
-export function outOf(count: number, total: number, noun: string): string {
+export function formatCountOfTotal(count: number, total: number, noun: string): string {
   return total === 1 ? `${count === 0 ? 'no' : count} ${noun}` : `${count} of ${counted(total, noun)}`;
 }
 
@@ -28,7 +28,7 @@ export const joinFirst = (names: readonly string[], max: number): string =>
 export const listed = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
 
 /** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
-export function someOf(texts: readonly string[], maxItems: number): string {
+export function formatShortList(texts: readonly string[], maxItems: number): string {
   const left = texts.length - maxItems;
   const others = left > 0 ? ` and ${left} other${left === 1 ? '' : 's'}` : '';
   return `${texts.slice(0, maxItems).join(', ')}${others}`;

@@ -117,7 +117,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     for (const command of wanted.commands) {
       if (isClosed) return null;
       const end = await run([...command, ...fileArguments(command[0] ?? '', path, at)]);
-      problem = problemOf(end, program, wanted, command[0] ?? '');
+      problem = describeProgramFailure(end, program, wanted, command[0] ?? '');
       if (!isMissing(end)) break;
     }
     return isClosed ? null : problem;
@@ -167,7 +167,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   };
 
   const alone = async (program: ProgramKind, openIt: (wanted: Wanted) => Promise<string | null>) => {
-    const wanted = wantedOf(choices[program], places.environment);
+    const wanted = resolveCommands(choices[program], places.environment);
     if (typeof wanted === 'string') return wanted;
     if (isOpening) return isBusy;
     isOpening = true;
@@ -217,7 +217,7 @@ function fileArguments(command: string, path: string, at: number): readonly stri
 }
 
 /** Returns an error message instead if the variable's value cannot be parsed. */
-function wantedOf(choice: Choice, environment: Places['environment']): Wanted | string {
+function resolveCommands(choice: Choice, environment: Places['environment']): Wanted | string {
   for (const variable of choice.variables) {
     const text = environment[variable] ?? '';
     const command = splitCommand(text);
@@ -231,7 +231,12 @@ function isMissing(end: ProgramEnd): boolean {
   return end.kind === 'not started' && end.code === 'ENOENT';
 }
 
-function problemOf(end: ProgramEnd, program: ProgramKind, { variable, commands }: Wanted, command: string) {
+function describeProgramFailure(
+  end: ProgramEnd,
+  program: ProgramKind,
+  { variable, commands }: Wanted,
+  command: string,
+) {
   const name = sanitizeLine(command);
   if (end.kind === 'exited') return end.exitCode === 0 ? null : `${name} exited with code ${end.exitCode}`;
   if (end.kind === 'killed') return `${name} was stopped by ${end.signal}`;

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
-import { factsOf } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../domain/drift/facts-of.ts';
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { listFiles } from './list-files.ts';
-import { fileStampOf } from './read-files.ts';
+import { readChangeStamp } from './read-files.ts';
 import { getPipelineError, type Renderer } from './renderer.ts';
 import type { RunningCluster, RunningNode } from './running.ts';
 import { type Entries, withoutDocuments } from './whole.ts';
@@ -21,7 +21,7 @@ async function stateOfFolder(folder: string, signal: AbortSignal): Promise<strin
   // There are too many files to check each time, so only a manual refresh runs the command again.
   if ('problem' in list) return '';
   const hash = createHash('sha256');
-  for (const { path } of list.files) hash.update(`${path} ${await fileStampOf(path)}\n`);
+  for (const { path } of list.files) hash.update(`${path} ${await readChangeStamp(path)}\n`);
   return hash.digest('hex');
 }
 
@@ -34,7 +34,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
   let state: string | null = null;
   let edition = 0;
 
-  async function entryOf(
+  async function renderNode(
     folder: string,
     { hostname, address }: RunningNode,
     signal: AbortSignal,
@@ -51,18 +51,18 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     );
     if (!('documents' in rendered)) return fail(rendered.reason);
     const { documents } = rendered;
-    const facts = factsOf(documents);
+    const facts = getConfigurationFacts(documents);
     if (facts.role === null) return fail('the command does not print a machine configuration');
     return { ...facts, hostname: null, ...its, documents };
   }
 
   /** If the command fails in the same way for the first two nodes, it is not run for the others. */
-  async function entriesOf(
+  async function renderNodes(
     folder: string,
     nodes: readonly RunningNode[],
     signal: AbortSignal,
   ): Promise<readonly FolderConfiguration[]> {
-    const first = await Promise.all(nodes.slice(0, 2).map((node) => entryOf(folder, node, signal)));
+    const first = await Promise.all(nodes.slice(0, 2).map((node) => renderNode(folder, node, signal)));
     const others = nodes.slice(2);
     const [one, other] = first;
     const problem = one?.problem;
@@ -70,7 +70,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
       const { file } = one;
       return [...first, ...others.map(({ address }) => withoutDocuments({ file, addresses: [address], problem }))];
     }
-    return [...first, ...(await Promise.all(others.map((node) => entryOf(folder, node, signal))))];
+    return [...first, ...(await Promise.all(others.map((node) => renderNode(folder, node, signal))))];
   }
 
   return {
@@ -80,8 +80,8 @@ export function createCommandFolder(command: readonly string[], renderer: Render
       const isNamed = ({ hostname }: RunningNode): boolean => hostname !== null;
       const [named, nameless] = [true, false].map((is) => nodes.filter((node) => isNamed(node) === is));
       const entries = [
-        ...(await entriesOf(folder, named ?? [], signal)),
-        ...(await Promise.all((nameless ?? []).map((node) => entryOf(folder, node, signal)))),
+        ...(await renderNodes(folder, named ?? [], signal)),
+        ...(await Promise.all((nameless ?? []).map((node) => renderNode(folder, node, signal)))),
       ];
       // Files that the command itself writes to the folder do not count as a change.
       state = await stateOfFolder(folder, signal);

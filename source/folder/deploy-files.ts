@@ -21,7 +21,7 @@ import type { WrittenValues } from './running.ts';
 import { valuesFile, valuesText } from './written-values.ts';
 
 /** A schematic's ID is the SHA-256 hash of its file. */
-const idOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+const hashSchematicText = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 export interface MachineImage extends WantedImage {
   readonly machine: BareMachine;
@@ -36,7 +36,7 @@ export const machineImages = (choices: DeployChoices, machines: readonly BareMac
     const machine = machines.find((one) => one.address === address);
     if (!machine) return [];
     const wanted = wantedImage(machine, extensions);
-    const id = wanted.text === null ? (machine.image.schematic ?? '') : idOf(wanted.text);
+    const id = wanted.text === null ? (machine.image.schematic ?? '') : hashSchematicText(wanted.text);
     return { ...wanted, machine, hostname, extensions, id };
   });
 

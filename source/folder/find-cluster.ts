@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import type { JoinedCluster } from '../domain/deploy/choices.ts';
 import { sharedSettings } from '../domain/deploy/shared-settings.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
-import { keptOf } from '../domain/drift/node-drift.ts';
+import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Member } from '../domain/kubernetes-nodes.ts';
 import type { Client } from '../talosctl/client.ts';
@@ -63,7 +63,7 @@ async function takenNames(
 }
 
 /** Returns null if the node is not a control plane or reports too little. */
-async function clusterOf(
+async function readClusterInfo(
   client: Client,
   node: string,
   documents: readonly ConfigurationDocument[],
@@ -93,12 +93,12 @@ async function clusterOf(
 
 /** Yields the configuration of each node that responds, endpoint first. A load balancer only leads to other nodes. */
 async function* configurationsBehind(client: Client, nodes: readonly string[], via: Via) {
-  const itself = hostOf(via.endpoint);
+  const itself = toCanonicalHost(via.endpoint);
   for (const node of new Set([itself, ...nodes])) {
     const { values, endpointFailure } = await client.readConfigurations([node], via);
     if (endpointFailure && node !== itself) return;
     const configuration = values.get(node);
-    const documents = configuration && keptOf(configuration);
+    const documents = configuration && getPersistedDocuments(configuration);
     if (documents) yield [node, documents] as const;
   }
 }
@@ -113,7 +113,7 @@ export async function findCluster(
     const via = { endpoint, timeoutMs };
     for await (const [node, documents] of configurationsBehind(client, nodes, via)) {
       if (isForeign(folder, documents)) return null;
-      const cluster = await clusterOf(client, node, documents, folder, via);
+      const cluster = await readClusterInfo(client, node, documents, folder, via);
       if (cluster) return cluster;
     }
   }

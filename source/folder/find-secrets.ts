@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { factsOf, valueAt } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { findFolder } from './find-folder.ts';
 import { type GoodFile, type ListedFile, listFiles } from './list-files.ts';
@@ -11,7 +11,7 @@ import { type PlainFolder, valuesFile } from './written-values.ts';
 const plainText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;
 
-const isControlPlane = ({ documents }: GoodFile): boolean => factsOf(documents).role === 'controlplane';
+const isControlPlane = ({ documents }: GoodFile): boolean => getConfigurationFacts(documents).role === 'controlplane';
 
 /** A complete control plane configuration has all of the cluster's secrets, but one made for display has no keys. */
 const hasKeys = ({ documents }: GoodFile): boolean => Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
@@ -22,7 +22,7 @@ function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
   if (!found) return null;
   const { path, documents } = found;
   const written = (...steps: readonly string[]): unknown => valueAt(documents, 'v1alpha1', ...steps);
-  const own = all.flatMap((one) => factsOf(one.documents).addresses);
+  const own = all.flatMap((one) => getConfigurationFacts(one.documents).addresses);
   return {
     path,
     isEncrypted: hasSignature(documents),

@@ -1,9 +1,9 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
-import { factsOf, valueAt } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
 import type { LeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
-import { minorOf } from '../domain/minors.ts';
+import { getMinorVersion } from '../domain/minors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Given, NodeConfigReport, WrittenValues } from './running.ts';
 import type { PlainFolder } from './written-values.ts';
@@ -36,11 +36,11 @@ const oldest = 1;
  * does not change this version.
  * @param running - the node's version, which is returned if it has the same defaults
  */
-export function contractOf(documents: Documents, running: string | null): string {
+export function detectContract(documents: Documents, running: string | null): string {
   const at = marks.findIndex(([, isWritten]) => isWritten(documents));
   const first = marks[at]?.[0] ?? oldest;
   const next = (at === -1 ? marks.at(-1) : marks[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
-  const minor = Number(running === null ? null : minorOf(running)?.split('.')[1]);
+  const minor = Number(running === null ? null : getMinorVersion(running)?.split('.')[1]);
   if (running !== null && minor >= first && minor < next) return running;
   return `v1.${next === Number.POSITIVE_INFINITY ? first : next - 1}`;
 }
@@ -51,7 +51,7 @@ export function contractNotes(
   onNode: Documents,
 ): readonly FolderNote[] {
   if (!talosVersion || !valuesFile) return [];
-  const contract = contractOf(onNode, null);
+  const contract = detectContract(onNode, null);
   const minor = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1]);
   if (!(minor(talosVersion) > minor(contract))) return [];
   return [
@@ -77,11 +77,11 @@ const endpoint = (documents: Documents): string | null =>
 
 /** Returns a `missing` message instead if the node does not report one of the values. */
 export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Given | { readonly missing: string } {
-  const { kubeletImage, installImage } = factsOf(documents);
+  const { kubeletImage, installImage } = getConfigurationFacts(documents);
   const values = {
     clusterName: clusterName(documents),
     endpoint: endpoint(documents),
-    talosVersion: contractOf(documents, talos),
+    talosVersion: detectContract(documents, talos),
     kubernetesVersion: (kubeletImage === null ? null : parseImage(kubeletImage)?.tag) ?? kubernetes,
     // This is only a placeholder, because each node keeps its own installer image.
     installImage: installImage ?? 'installer',
@@ -132,7 +132,7 @@ export function describeInferredInputs(
     [written.endpoint !== undefined || isSet(endpoint), `endpoint ${given.endpoint}`],
     [written.talosVersion !== undefined, `Talos version ${given.talosVersion}`],
     [
-      written.kubernetesVersion !== undefined || isSet((documents) => factsOf(documents).kubeletImage),
+      written.kubernetesVersion !== undefined || isSet((documents) => getConfigurationFacts(documents).kubeletImage),
       `Kubernetes version ${given.kubernetesVersion}`,
     ],
   ]);

@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { factsOf, valueAt } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
 import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 
@@ -68,7 +68,7 @@ export function withBundleSecrets(
   { secrets = {} }: Bundle,
 ): readonly ConfigurationDocument[] {
   const hasKeyFields =
-    factsOf(made).role === 'controlplane' && !made.some(({ kind }) => encryption.kinds.includes(kind));
+    getConfigurationFacts(made).role === 'controlplane' && !made.some(({ kind }) => encryption.kinds.includes(kind));
   const keys = hasKeyFields ? encryption.fields.map((name) => [name, secrets[name.toLowerCase()]]) : [];
   const cluster = Object.fromEntries(
     [...keys, ...clusterIn(made)].filter(([, value]) => value != null && value !== '' && value !== placeholder),

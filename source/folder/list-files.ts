@@ -30,7 +30,7 @@ const isBelow = (folder: string, one: string): boolean =>
 
 type Kind = 'folder' | 'file' | 'other' | 'gone';
 
-async function kindOf(entry: Dirent, at: string): Promise<Kind> {
+async function getEntryKind(entry: Dirent, at: string): Promise<Kind> {
   if (!entry.isSymbolicLink()) return entry.isDirectory() ? 'folder' : entry.isFile() ? 'file' : 'other';
   const found = await stat(at).catch(() => null);
   if (found === null) return 'gone';
@@ -73,7 +73,7 @@ export async function listFiles(
   async function take(entry: Dirent, folder: string, level: number): Promise<string | null> {
     const at = path.join(folder, entry.name);
     const below = path.relative(top, at);
-    const kind = await kindOf(entry, at);
+    const kind = await getEntryKind(entry, at);
     if (kind === 'gone') return refuseLink(entry.name, below);
     if (kind === 'other' || (kind === 'file' && !endings.test(entry.name))) return null;
     const real = entry.isSymbolicLink() ? await realpath(at).catch(() => at) : at;

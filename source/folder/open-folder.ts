@@ -13,7 +13,7 @@ import { isFormFolder, readFormFolder } from './forms/read-form.ts';
 import { readBeside } from './heap/beside.ts';
 import { patchesAmong, readPatchFolder } from './heap/read-heap.ts';
 import { listFiles } from './list-files.ts';
-import { patchTargetOf } from './patches.ts';
+import { parsePatchTarget } from './patches.ts';
 import { plainFolder } from './plain.ts';
 import { createFileReader, type FileReader, isGood } from './read-files.ts';
 import { type PlainEntries, renderPlain } from './render-plain.ts';
@@ -91,7 +91,7 @@ async function hasTemplates(folder: string, signal: AbortSignal): Promise<boolea
   return false;
 }
 
-function reasonOf(error: NodeJS.ErrnoException): string {
+function describeFolderError(error: NodeJS.ErrnoException): string {
   if (error.code === 'ENOENT') return 'there is no such folder';
   return error.code === 'ENOTDIR' ? 'it is not a folder' : explainError(error);
 }
@@ -140,7 +140,7 @@ async function search(
 /** Complete configurations next to patches are usually old output of `gen config`. */
 function oldOutput({ entries }: Entries): readonly FolderNote[] {
   const [first, ...others] = entries.filter(
-    ({ file, problem }) => problem === undefined && patchTargetOf(file) === undefined,
+    ({ file, problem }) => problem === undefined && parsePatchTarget(file) === undefined,
   );
   if (!first) return [];
   const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more file')} like it`;
@@ -154,7 +154,7 @@ function oldOutput({ entries }: Entries): readonly FolderNote[] {
   ];
 }
 
-const needsOf = ({ lacksValues, asks }: PlainEntries) => ({
+const getRequiredUserActions = ({ lacksValues, asks }: PlainEntries) => ({
   ...(lacksValues && { lacksValues }),
   ...(asks && { asks }),
 });
@@ -207,7 +207,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
       mistakes: [...list.mistakes, ...mistakes],
       ...(notes.length > 0 && { notes }),
       ...(plain?.assignments && { assignments: plain.assignments }),
-      ...(rendered && needsOf(rendered)),
+      ...(rendered && getRequiredUserActions(rendered)),
     };
   }
 
@@ -234,7 +234,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
       } catch (error) {
         const cause = error as NodeJS.ErrnoException;
         if (isPractice && cause.code === 'ENOENT') return { kind: 'none' };
-        return failed(path, `the folder cannot be read: ${reasonOf(cause)}`);
+        return failed(path, `the folder cannot be read: ${describeFolderError(cause)}`);
       }
     },
     again() {

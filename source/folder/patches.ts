@@ -1,5 +1,5 @@
 import { parse, stringify } from 'yaml';
-import { type Difference, fixOf } from '../domain/drift/difference.ts';
+import { buildFixPatch, type Difference } from '../domain/drift/difference.ts';
 import type { FolderFileError, MissingPart } from '../domain/drift/drift-state.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
@@ -34,7 +34,7 @@ const roles: Readonly<Record<string, PatchTarget>> = {
  * Recognises `patches/all.yaml`, `patches/worker.yaml`, `patches/nodes/NAME.yaml`, and folders with such names. Returns
  * undefined if the file is not a patch, and null if its target is unknown.
  */
-export function patchTargetOf(file: string): PatchTarget | null | undefined {
+export function parsePatchTarget(file: string): PatchTarget | null | undefined {
   const [top, ...rest] = file.replace(/(?:\.sops)?\.ya?ml$/i, '').split(/[\\/]/);
   const [first, second] = rest;
   if (top !== 'patches' || first === undefined) return undefined;
@@ -45,11 +45,11 @@ export function patchTargetOf(file: string): PatchTarget | null | undefined {
 /** A patch next to complete configurations may have any name. Returns null if the name suggests no target. */
 export function likelyTarget(file: string): PatchTarget | null {
   const [, controlPlane, worker] = /(?:(control-?plane)|(worker))[^\\/]*$/i.exec(file) ?? [];
-  return patchTargetOf(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
+  return parsePatchTarget(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
 }
 
 /** Returns true if a path that could not be listed may contain patches. */
-export const mayHavePatches = ({ file }: FolderFileError): boolean => patchTargetOf(`${file}/any`) !== undefined;
+export const mayHavePatches = ({ file }: FolderFileError): boolean => parsePatchTarget(`${file}/any`) !== undefined;
 
 export const unknownTarget = (file: string): FolderFileError => ({
   file,
@@ -74,7 +74,7 @@ export const forNobody = (patches: readonly PatchFile[], nodes: readonly Running
   patches.filter((patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)));
 
 /** For example, "/machine/nodeLabels/a~1b" refers to the label "a/b". */
-const stepsOf = (pointer: string): readonly string[] =>
+const parseJsonPointer = (pointer: string): readonly string[] =>
   pointer
     .split('/')
     .slice(1)
@@ -109,7 +109,7 @@ export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineO
   if (!operations) return null;
   const value = operations.reduce<Fields>(
     (fields, { op, path, value: one = null }) =>
-      put(fields, stepsOf(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
+      put(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
     {},
   );
   const pointers = text.split('\n').map((line) => /\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/.exec(line)?.[1]);
@@ -117,7 +117,7 @@ export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineO
     documents: [{ kind: 'v1alpha1', name: null, value }],
     lineOf(_document, steps) {
       const wanted = steps.map(String);
-      const at = pointers.findIndex((one) => one !== undefined && isAround(stepsOf(one), wanted));
+      const at = pointers.findIndex((one) => one !== undefined && isAround(parseJsonPointer(one), wanted));
       return at === -1 ? null : at + 1;
     },
   };
@@ -125,7 +125,7 @@ export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineO
 
 /** Returns the YAML patch that gives a node the folder's value, or the reason why there is none. */
 export function patchText(difference: Difference): { readonly text: string } | { readonly problem: string } {
-  const fix = fixOf(difference);
+  const fix = buildFixPatch(difference);
   if (typeof fix.why === 'string') return { problem: fix.why };
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
@@ -159,7 +159,11 @@ export async function findRefused(
 }
 
 /** Returns the line of the field that talosctl does not know, or of the document that its message names. */
-function lineOf({ documents, lineOf: find }: PatchFile, message: string, unknownField: string | null): number | null {
+function findErrorLine(
+  { documents, lineOf: find }: PatchFile,
+  message: string,
+  unknownField: string | null,
+): number | null {
   const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
@@ -184,7 +188,7 @@ export function refusedPatch(patch: PatchFile, reason: string, unknownField: str
   const next = nextStep(message, unknownField);
   return {
     file: patch.file,
-    line: lineOf(patch, message, unknownField),
+    line: findErrorLine(patch, message, unknownField),
     reason: `talosctl refuses it: ${message}`,
     ...(next !== undefined && { next }),
   };

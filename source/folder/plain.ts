@@ -3,7 +3,7 @@ import type { FolderFileError, FolderNote, MissingPart } from '../domain/drift/d
 import type { RunProgram } from '../talosctl/child.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { GoodFile } from './list-files.ts';
-import { mayHavePatches, type PatchFile, patchTargetOf, unknownTarget } from './patches.ts';
+import { mayHavePatches, type PatchFile, parsePatchTarget, unknownTarget } from './patches.ts';
 import { isGood, type ReadFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
 import type { Given } from './running.ts';
@@ -46,7 +46,7 @@ export function plainFolder(
   const patches: PatchFile[] = [];
   const lost = unlisted.filter(mayHavePatches);
   for (const file of files) {
-    const target = patchTargetOf(file.file);
+    const target = parsePatchTarget(file.file);
     if (target) patches.push({ ...withProblem(file), target });
     else if (target === null && !isGood(file)) lost.push(file.mistake);
     else if (target === null && isGood(file) && file.documents.some(isOfTalos)) lost.push(unknownTarget(file.file));
@@ -56,7 +56,7 @@ export function plainFolder(
     (patches.length > 0 ? brokenSecrets(files) : undefined);
   if (!secrets) return null;
   const { file: valuesFile, values: written, mistakes: wrong } = readValues(files);
-  const broken = files.flatMap((file) => (patchTargetOf(file.file) && !isGood(file) ? file.mistake : []));
+  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isGood(file) ? file.mistake : []));
   const mistakes = [...wrong, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
   const own = isGood(secrets) ? secrets : { ...withProblem(secrets), problem: secrets.mistake.reason };
   return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };

@@ -49,12 +49,12 @@ async function read(
   return reading.kind === 'read' ? reading.entries : [];
 }
 
-const diskOf = ({ documents }: FolderConfiguration): string | null => {
+const getInstallDisk = ({ documents }: FolderConfiguration): string | null => {
   const disk = valueAt(documents, 'v1alpha1', 'machine', 'install', 'disk');
   return typeof disk === 'string' && disk !== '' ? disk : null;
 };
 
-const textOf = ({ documents }: FolderConfiguration): string => documentsText(documents.map(({ value }) => value));
+const toConfigText = ({ documents }: FolderConfiguration): string => documentsText(documents.map(({ value }) => value));
 
 const isWhole = ({ documents, role, missing }: FolderConfiguration): boolean =>
   documents.length > 0 && role !== null && !missing;
@@ -67,7 +67,7 @@ export async function openPreparedFolder(folder: OpenFolder, signal: AbortSignal
   const entries = await read(folder, [], signal);
   const machines = entries.flatMap((entry) => {
     const { hostname: name, role, addresses } = entry;
-    return name === null || role === null ? [] : [{ name, role, addresses, disk: diskOf(entry) }];
+    return name === null || role === null ? [] : [{ name, role, addresses, disk: getInstallDisk(entry) }];
   });
   if (machines.length === 0) return null;
   return {
@@ -81,7 +81,7 @@ export async function openPreparedFolder(folder: OpenFolder, signal: AbortSignal
         const hint = '`talos-tui drift` says why the folder cannot be read.';
         throw new AppError('configuration', `the folder has no complete configuration for ${hostname}`, hint);
       }
-      return withChecked(hostname, textOf(config), tools, use);
+      return withChecked(hostname, toConfigText(config), tools, use);
     },
     async talosconfig(tools) {
       const config = entries.find((one) => isWhole(one) && one.role === 'controlplane');
@@ -89,7 +89,7 @@ export async function openPreparedFolder(folder: OpenFolder, signal: AbortSignal
       if (!config || !given || 'missing' in given) {
         throw new AppError('configuration', 'the folder has no complete configuration of a control plane');
       }
-      const secrets = await generateSecrets(given.talosVersion, textOf(config), tools);
+      const secrets = await generateSecrets(given.talosVersion, toConfigText(config), tools);
       const text = await withPrivateFile('secrets.yaml', acceptedSecrets(secrets) ?? secrets, (file) =>
         generateTalosconfig(file, given, tools),
       );

@@ -4,7 +4,7 @@ import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import { lazyLineFinder, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../talosctl/parse/editable-configuration.ts';
 import type { GoodFile, ListedFile } from './list-files.ts';
-import { patchTargetOf, readJsonPatch } from './patches.ts';
+import { parsePatchTarget, readJsonPatch } from './patches.ts';
 
 export interface BrokenFile extends ListedFile {
   readonly mistake: FolderFileError;
@@ -22,7 +22,7 @@ const mark = /^(?:machine|cluster):|^["']?version["']?: *["']?v1alpha1\b/m;
 /** The folder may be a whole repository, where most files are for Kubernetes and some are slow to parse. */
 const isOurs = (file: string, text: string): boolean =>
   !/[\\/]/.test(file) ||
-  patchTargetOf(file) !== undefined ||
+  parsePatchTarget(file) !== undefined ||
   /machine|^cluster:|["/]cluster["/]|apiVersion: *["']?v1alpha1/m.test(text);
 
 async function readFile(listed: ListedFile, state: string): Promise<ReadFile | null> {
@@ -48,7 +48,7 @@ async function readFile(listed: ListedFile, state: string): Promise<ReadFile | n
 export type FileReader = (list: readonly ListedFile[], signal: AbortSignal) => Promise<readonly ReadFile[]>;
 
 /** Returns a stamp that changes when the file is written or replaced, or null if the file is gone. */
-export async function fileStampOf(path: string): Promise<string | null> {
+export async function readChangeStamp(path: string): Promise<string | null> {
   const found = await stat(path).catch(() => null);
   return found && `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
 }
@@ -59,7 +59,7 @@ export function createFileReader(): FileReader {
     const now: typeof known = new Map();
     for (const listed of list) {
       if (signal.aborted) return [];
-      const state = await fileStampOf(listed.path);
+      const state = await readChangeStamp(listed.path);
       const before = known.get(listed.path);
       const read = state === null || before?.state === state ? before?.read : await readFile(listed, state);
       if (state !== null && read) now.set(listed.path, { state, read });

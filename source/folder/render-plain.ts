@@ -9,14 +9,14 @@ import type {
   FolderPlace,
   MissingPart,
 } from '../domain/drift/drift-state.ts';
-import { factsOf } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../domain/drift/facts-of.ts';
 import { deletionsIn } from '../domain/drift/layers.ts';
 import { says } from '../domain/drift/left-to-node.ts';
 import { userKey } from '../domain/own-keys.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
-import { type Subject, subjectOf, wantedWith, withV } from './forms/layer.ts';
-import { contractNotes, contractOf, describeInferredInputs, givenBy, withWritten } from './given.ts';
+import { findToolSetting, type Subject, wantedWith, withV } from './forms/layer.ts';
+import { contractNotes, describeInferredInputs, detectContract, givenBy, withWritten } from './given.ts';
 import { acceptedBundle, bundleIn, withBundleSecrets } from './joining-secrets.ts';
 import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
 import { generateCommand, missingPatch, openPatches, openSecrets, type Secrets, type SecretTools } from './plain.ts';
@@ -65,13 +65,13 @@ function placeIn(
 ): FolderPlace | null {
   const place = placeInPatches(patches, difference);
   if (place) return place;
-  const field = inValues[subjectOf(difference) ?? 'talos'];
+  const field = inValues[findToolSetting(difference) ?? 'talos'];
   if (!field || valuesFile?.documents[0]?.value[field] === undefined) return null;
   const line = valuesFile.lineOf({ kind: 'v1alpha1', name: null }, [field]);
   return line === null ? null : { file: valuesFile.file, line };
 }
 
-const clearOf = ({ documents, isJsonPatch }: PatchFile): readonly ConfigurationDocument[] =>
+const getMergeableDocuments = ({ documents, isJsonPatch }: PatchFile): readonly ConfigurationDocument[] =>
   isJsonPatch ? [] : withoutSignature(documents);
 
 const namesIn = (value: unknown): readonly string[] =>
@@ -83,13 +83,13 @@ const namesIn = (value: unknown): readonly string[] =>
  * If talosctl cannot generate the whole configuration, only the values in the patches themselves are compared.
  * @param refused - a patch that talosctl does not accept
  */
-function partOf(
+function buildPartialConfig(
   folder: PlainFolder,
   node: RunningNode,
   patches: readonly PatchFile[],
   refused?: PatchFile,
 ): Partial<FolderConfiguration> {
-  const layers = patches.map(clearOf);
+  const layers = patches.map(getMergeableDocuments);
   const kubernetes = withV(folder.written.kubernetesVersion ?? null);
   const contents = layers.map((documents) => ({ documents, sets: new Set<string>() }));
   const wanted = wantedWith({ talos: null, schematic: null, kubernetes }, contents);
@@ -120,7 +120,7 @@ interface Made {
 
 interface Job {
   readonly own: readonly PatchFile[];
-  readonly its: Pick<FolderConfiguration, 'file' | 'addresses' | 'placeOf'>;
+  readonly its: Pick<FolderConfiguration, 'file' | 'addresses' | 'locate'>;
   readonly role: 'controlplane' | 'worker';
   /** Builds a partial configuration from only the values in these patches. */
   inPart(some: readonly PatchFile[], missing: MissingPart, refused?: PatchFile): FolderConfiguration;
@@ -196,11 +196,11 @@ async function otherSecrets(
   { renderer, run, talosctl }: PlainTools,
   signal: AbortSignal,
 ): Promise<OpenSecrets | null> {
-  if (factsOf(documents).role !== 'controlplane') return null;
+  if (getConfigurationFacts(documents).role !== 'controlplane') return null;
   const running = documentsText(documents.map(({ value }) => value));
   const making = {
     key: `secrets of the cluster: ${createHash('sha256').update(running).digest('hex')}`,
-    make: () => generateSecrets(contractOf(documents, null), running, { run, talosctl, signal }).catch(() => null),
+    make: () => generateSecrets(detectContract(documents, null), running, { run, talosctl, signal }).catch(() => null),
     hasFailed: (made: string | null) => made === null,
   };
   const text = await renderer.keep(making, signal);
@@ -246,7 +246,7 @@ export async function renderPlain(
       const deletes = deletionsIn(own.flatMap((patch) => patch.documents));
       const found = { documents, leftToNode, deletes, hasDefaults: true } as const;
       const entry = {
-        ...{ ...factsOf(documents), hostname: null },
+        ...{ ...getConfigurationFacts(documents), hostname: null },
         ...its,
         ...found,
         ...(unsure && { missing: unsure }),
@@ -269,10 +269,10 @@ export async function renderPlain(
     const its = {
       file: own.at(-1)?.file ?? folder.secrets.file,
       addresses: [address],
-      placeOf: (difference: Difference) => placeIn(folder, own, difference),
+      locate: (difference: Difference) => placeIn(folder, own, difference),
     };
     const inPart: Job['inPart'] = (some, missing, refused) =>
-      withoutDocuments({ ...its, ...partOf(folder, node, some, refused), missing });
+      withoutDocuments({ ...its, ...buildPartialConfig(folder, node, some, refused), missing });
     const missing = missingIn(folder, own);
     return missing ? { entry: inPart(own, locked ?? missing), refused: null } : makeWhole({ own, its, role, inPart });
   }

@@ -29,7 +29,7 @@ export interface RunningCluster {
 }
 
 /** Returns the name by which patches and config.json refer to the node. */
-export const shortNameOf = ({ hostname, address }: RunningNode): string =>
+export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
   hostname === null ? address : firstLabel(hostname);
 
 /** Returns true if a file or patch with this name is for the node. */

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { FolderPlace, VersionEdit, VersionEdits } from '../domain/drift/drift-state.ts';
-import { variablesOf } from './forms/fill.ts';
+import { parseVariables } from './forms/fill.ts';
 import { replaceTexts } from './write.ts';
 
 /** Pairs a version in the folder with the version that is running. */
@@ -64,7 +64,7 @@ export async function findEdits(folder: string, versions: readonly NewVersion[])
     const names = new Set((lines[version.place.line - 1] ?? '').match(/\w+/g));
     for (const name of variableFiles) {
       const file = path.join(folder, name);
-      const variables = variablesOf((await texts.lines(file)).join('\n'));
+      const variables = parseVariables((await texts.lines(file)).join('\n'));
       for (const [variable, { line }] of variables) {
         if (names.has(variable)) await tryAt({ file, line }, version);
       }

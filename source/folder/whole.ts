@@ -3,11 +3,11 @@ import { talosTuiLine } from '../domain/command-line.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
 import type { FolderConfiguration, FolderFileError, FolderPlace, MissingPart } from '../domain/drift/drift-state.ts';
-import { type ConfigurationFacts, factsOf, valueAt } from '../domain/drift/facts-of.ts';
+import { type ConfigurationFacts, getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
 import { withLayers } from '../domain/drift/layers.ts';
 import { userKey } from '../domain/own-keys.ts';
 import type { GoodFile } from './list-files.ts';
-import { likelyTarget, mayHavePatches, type PatchTarget, patchTargetOf } from './patches.ts';
+import { likelyTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
 import { type BrokenFile, isGood, type ReadFile } from './read-files.ts';
 import { isRunningNodeCalled } from './running.ts';
 import { hasSignature, withoutSignature } from './sops.ts';
@@ -23,7 +23,7 @@ const installer = [main('machine', 'install', 'image'), document('UnattendedInst
 const kubelet = [main('machine', 'kubelet', 'image'), document('KubeletConfig', 'image')];
 
 /** A running version has no field of its own, so the fields of the image that sets it are used. */
-function fieldsOf({ kind, name, path: steps }: Difference): readonly Field[] {
+function getDifferenceFields({ kind, name, path: steps }: Difference): readonly Field[] {
   if (kind === 'running') return steps[0] === 'Kubernetes' ? kubelet : installer;
   return [{ kind, name, path: steps.map((step) => (typeof step === 'string' ? step : (step.index ?? -1))) }];
 }
@@ -42,7 +42,7 @@ function hasField({ documents }: Text, { kind, name, path: steps }: Field): bool
 
 /** Returns the line of the patch that sets the value, or null if the patch does not have the field. */
 export function lineInPatch(patch: Text, difference: Difference): number | null {
-  const field = fieldsOf(difference).find((one) => hasField(patch, one));
+  const field = getDifferenceFields(difference).find((one) => hasField(patch, one));
   return field ? patch.lineOf(field, withoutEntries(field.path)) : null;
 }
 
@@ -60,7 +60,7 @@ export function placeInPatches(
 
 /** Returns the line of a complete configuration that has the value, or else of the innermost enclosing field. */
 function lineInWhole(file: Text, difference: Difference): number {
-  const fields = fieldsOf(difference);
+  const fields = getDifferenceFields(difference);
   const field = fields.find((one) => hasField(file, one)) ?? fields[0];
   return (field && file.lineOf(field, field.path)) ?? 1;
 }
@@ -127,7 +127,7 @@ export const isOfTalos = ({ value }: ConfigurationDocument): boolean =>
 
 /** Marks a complete configuration with an invalid machine type as broken. Unrelated files may have that field too. */
 function withType(file: ReadFile): ReadFile {
-  if (!isGood(file) || factsOf(file.documents).role !== null) return file;
+  if (!isGood(file) || getConfigurationFacts(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
     valueAt(file.documents, mainDocument.kind, ...path),
   );
@@ -163,17 +163,19 @@ const isGenerated = ({ documents }: GoodFile): boolean =>
 export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
   let isEncrypted = false;
   const files = listed.map(withType);
-  const isPatch = ({ file }: ReadFile): boolean => patchTargetOf(file) !== undefined;
+  const isPatch = ({ file }: ReadFile): boolean => parsePatchTarget(file) !== undefined;
   const broken = files.filter((file): file is BrokenFile => !isGood(file) && (file.isLikely || isPatch(file)));
   // Some folders keep the credentials in one shared file, and the machine type in each machine's file.
-  const hasBase = files.some((one) => isGood(one) && hasCredentials(one) && factsOf(one.documents).role === null);
+  const hasBase = files.some(
+    (one) => isGood(one) && hasCredentials(one) && getConfigurationFacts(one.documents).role === null,
+  );
   const entries = files.filter(isGood).flatMap((one): readonly FolderConfiguration[] => {
     const { file, documents } = one;
-    const facts = factsOf(documents);
+    const facts = getConfigurationFacts(documents);
     if (facts.role === null || !(hasBase || hasCredentials(one) || isGenerated(one))) return [];
-    const placeOf = (difference: Difference) => ({ file, line: lineInWhole(one, difference) });
+    const locate = (difference: Difference) => ({ file, line: lineInWhole(one, difference) });
     isEncrypted ||= hasSignature(documents);
-    return [{ ...facts, file, documents: withoutSignature(documents), placeOf }];
+    return [{ ...facts, file, documents: withoutSignature(documents), locate }];
   });
   return {
     entries: [...entries, ...broken.filter((file) => !isPatch(file)).map(brokenEntry)],
@@ -232,7 +234,7 @@ export function withPatchesBeside(
             reason: `${entry.file} does not have what ${first?.file} says`,
             next: 'Write it into that file, too, or set a command that prints the merged configuration: configCommand in config.json.',
           },
-      placeOf: (difference) => placeInPatches(good, difference) ?? entry.placeOf?.(difference) ?? null,
+      locate: (difference) => placeInPatches(good, difference) ?? entry.locate?.(difference) ?? null,
     };
   });
   return { ...whole, entries };

@@ -10,7 +10,7 @@ type Change = NonNullable<ConvertedFile['change']>;
 const timeoutMs = 10_000;
 
 /** Neither talos-tui nor talosctl reads a file with this suffix as a configuration. */
-const copyOf = (file: string): string => `${file}.before-convert`;
+const getBackupPath = (file: string): string => `${file}.before-convert`;
 
 /** Finds the files that differ from the last commit: they are ignored, new, changed or not in a repository. */
 export async function uncommitted(
@@ -56,7 +56,7 @@ export async function replaceTexts(changes: readonly Change[]): Promise<void> {
 }
 
 async function freeName(file: string): Promise<string> {
-  const name = copyOf(file);
+  const name = getBackupPath(file);
   for (let count = 1; ; count++) {
     const one = count === 1 ? name : `${name}-${count}`;
     if (!(await isThere(one))) return one;

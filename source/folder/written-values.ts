@@ -121,7 +121,7 @@ export function writtenInFiles(
   return {
     place(address, file, difference) {
       const entry = entries.find((one) => (plain ? one.addresses.includes(address) : one.file === file));
-      const place = entry?.placeOf?.(difference);
+      const place = entry?.locate?.(difference);
       return place ? { ...place, file: path.join(folder, place.file) } : null;
     },
     home(address, file) {

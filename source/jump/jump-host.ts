@@ -38,7 +38,7 @@ const settings = [
 
 const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((option) => ['-o', option]);
 
-const destinationOf = ({ destination, port }: SshTarget['host']): readonly string[] => [
+const destinationArguments = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   '--',
   destination,
@@ -56,7 +56,7 @@ const configurationTimeoutMs = 5000;
 
 /** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
 export function findOverrides(host: SshTarget['host']): readonly string[] {
-  const { stdout } = spawnSync('ssh', ['-G', ...destinationOf(host)], {
+  const { stdout } = spawnSync('ssh', ['-G', ...destinationArguments(host)], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: configurationTimeoutMs,
@@ -87,7 +87,7 @@ export function masterArguments(
       'ControlPersist=no',
       `ControlPath=${controlPath}`,
     ]),
-    ...destinationOf(host),
+    ...destinationArguments(host),
   ];
 }
 
@@ -98,12 +98,16 @@ const idleSeconds = 60;
 export function bareArguments({ host, controlPath, overrides = [] }: SshTarget, isAsking: boolean): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
-  return [...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]), '-N', ...destinationOf(host)];
+  return [
+    ...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]),
+    '-N',
+    ...destinationArguments(host),
+  ];
 }
 
 /** The order `exit` ends the background connection at once, and `stop` ends it when nobody uses it any more. */
 export function controlArguments({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
-  return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationOf(host)];
+  return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationArguments(host)];
 }
 
 /** The caller appends a command line. The session opens its own connection if the shared one is gone. */
@@ -115,7 +119,7 @@ export function sessionArguments({
 }: SshTarget): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
-  return [...asOptions([...settings, ...overrides, ...own, ...noOther]), ...destinationOf(host)];
+  return [...asOptions([...settings, ...overrides, ...own, ...noOther]), ...destinationArguments(host)];
 }
 
 /** Returns the arguments that connect stdin and stdout to `to` ("host:port") through the jump host. */
@@ -123,7 +127,7 @@ export function throughArguments({ host, controlPath, overrides = [] }: SshTarge
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   // `-W` is itself a forwarding, so ClearAllForwardings must be left out.
   const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));
-  return [...asOptions([...options, ...withoutSession(overrides), ...own]), '-W', to, ...destinationOf(host)];
+  return [...asOptions([...options, ...withoutSession(overrides), ...own]), '-W', to, ...destinationArguments(host)];
 }
 
 const random = 6;
@@ -177,7 +181,7 @@ export type Carried =
       readonly arguments: readonly string[];
       /** This is the path of the local talosconfig, or null if the jump host has its own. */
       readonly talosconfig: string | null;
-      /** If true, talosctl reads the file that is open as descriptor 3, copied to `inputFileOf(step)` on the jump host. */
+      /** If true, talosctl reads the file that is open as descriptor 3, copied to `getStepInputPath(step)` on the jump host. */
       readonly hasInput?: boolean;
     }
   /** talosctl runs locally, and its connections go through the jump host. */

@@ -41,7 +41,7 @@ function collector(maxLength: number) {
  */
 export function createRunnerThere(
   workers: Workers,
-  argumentsOf: (call: Pick<Call, 'command' | 'endpoint' | 'nodes'>) => readonly string[],
+  buildArgs: (call: Pick<Call, 'command' | 'endpoint' | 'nodes'>) => readonly string[],
 ): Runner {
   const stopping = new AbortController();
 
@@ -59,7 +59,7 @@ export function createRunnerThere(
     timeoutMs: number,
     start: (worker: Worker, args: readonly string[], end: (reason: Ending) => void) => Promise<number | null>,
   ): Promise<StreamEnd> {
-    const args = argumentsOf(call);
+    const args = buildArgs(call);
     const wanted = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
     const worker = await take(wanted);
     if (worker === null) return never;

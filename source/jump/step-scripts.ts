@@ -5,7 +5,7 @@ import { asSentThere, readLinesScript, scriptLine } from './scripts.ts';
  * this private folder. The folder is named after the step, so repeated requests start it only once.
  */
 
-const folderOf = (step: string): string => `/tmp/talos-tui-step-${step}`;
+const getStepFolder = (step: string): string => `/tmp/talos-tui-step-${step}`;
 
 /**
  * This script stays on the jump host, independent of the terminal and the connection. It records the exit code
@@ -53,12 +53,12 @@ fi`;
 
 /** @param program - the remote talosctl; `args` must name the talosconfig as `talosconfigOf(step)` */
 export const beginLine = (step: string, program: string, args: readonly string[]): string =>
-  scriptLine(begin, [folderOf(step), program, ...args]);
+  scriptLine(begin, [getStepFolder(step), program, ...args]);
 
-export const talosconfigOf = (step: string): string => `${folderOf(step)}/talosconfig`;
+export const getStepTalosconfigPath = (step: string): string => `${getStepFolder(step)}/talosconfig`;
 
 /** This file holds the secret input that the program reads. */
-export const inputFileOf = (step: string): string => `${folderOf(step)}/input`;
+export const getStepInputPath = (step: string): string => `${getStepFolder(step)}/input`;
 
 /**
  * This script prints the output after the given offsets as frames: "out N" or "err N" followed by N bytes, and finally
@@ -96,7 +96,7 @@ done`;
 
 /** @param offsets - how many bytes of standard output and standard error have already been read */
 export const followLine = (step: string, known: { readonly out: number; readonly err: number }): string =>
-  scriptLine(follow, [folderOf(step), String(known.out), String(known.err)]);
+  scriptLine(follow, [getStepFolder(step), String(known.out), String(known.err)]);
 
 const end = `
 p=$(cat "$1/pid")
@@ -108,9 +108,9 @@ done
 kill -KILL "$p"`;
 
 /** The command kills the program, and its children if it has its own process group, but not its supervisor. */
-export const endLine = (step: string): string => scriptLine(end, [folderOf(step)]);
+export const endLine = (step: string): string => scriptLine(end, [getStepFolder(step)]);
 
-export const forgetLine = (step: string): string => scriptLine('rm -rf "$1"', [folderOf(step)]);
+export const forgetLine = (step: string): string => scriptLine('rm -rf "$1"', [getStepFolder(step)]);
 
 export type StepReply =
   | { readonly kind: 'out' | 'err'; readonly bytes: Buffer }

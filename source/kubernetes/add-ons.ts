@@ -5,7 +5,7 @@ import type { MachineInstance } from '../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../domain/storage/drivers.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { conditions, list } from './schemas.ts';
-import { type ApiGroups, hasKind, problemOf } from './storage-systems.ts';
+import { type ApiGroups, getMessageOrRethrow, hasKind } from './storage-systems.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
 interface AddOns {
@@ -133,7 +133,7 @@ async function readUpgraders(read: Read): Promise<readonly Upgrader[]> {
 }
 
 /** Returns null if the cluster does not serve the group. If it serves only other versions, the first is used. */
-function pathOf(api: string, groups: ApiGroups): string | null {
+function resolveApiPath(api: string, groups: ApiGroups): string | null {
   const [group = '', version] = api.split('/');
   if (version === undefined) return `/api/${api}`;
   if (groups === null || group === 'storage.k8s.io') return `/apis/${api}`;
@@ -144,7 +144,7 @@ function pathOf(api: string, groups: ApiGroups): string | null {
 /** Throws an AppError only if cancelled. A part that cannot be read is listed in `unread`. */
 export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise<AddOns> {
   const read: Read = async (api, resource, item) => {
-    const path = pathOf(api, groups);
+    const path = resolveApiPath(api, groups);
     if (path === null) return [];
     return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch((error: unknown) => {
       // A kind whose CRD is not installed has no objects.
@@ -154,7 +154,7 @@ export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise
   };
   const unread: Partial<Record<keyof AddOns['unread'], string>> = {};
   const noteUnread = (part: keyof typeof unread) => (error: unknown) => {
-    unread[part] = sanitizeLine(problemOf(error));
+    unread[part] = sanitizeLine(getMessageOrRethrow(error));
     return [];
   };
   const [drivers, instances, upgraders] = await Promise.all([

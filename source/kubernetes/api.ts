@@ -79,7 +79,7 @@ function openApi(connection: ApiConnection, { request }: Requests, signal: Abort
   let serverTime: number | null = null;
   const send: Requests['request'] = async (...args) => {
     const response = await request(...args).catch((error: unknown) => {
-      throw signal.aborted ? reasonOf(signal) : connectionFailure(connection, error);
+      throw signal.aborted ? getAbortError(signal) : connectionFailure(connection, error);
     });
     serverTime = Date.parse(response.headers.date ?? '') || serverTime;
     return response;
@@ -114,7 +114,7 @@ function openApi(connection: ApiConnection, { request }: Requests, signal: Abort
   };
 }
 
-function reasonOf({ reason }: AbortSignal): AppError {
+function getAbortError({ reason }: AbortSignal): AppError {
   return reason instanceof AppError ? reason : new AppError('cancelled', 'canceled before it finished');
 }
 

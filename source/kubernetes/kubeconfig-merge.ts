@@ -34,7 +34,7 @@ const rivals: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
 const ofOurOwn = 'apiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
 
 /** Preserves the file's style. The library has one default for indenting lists, but two styles are common. */
-function layoutOf(text: string): ToStringOptions {
+function detectYamlStyle(text: string): ToStringOptions {
   if (text.trimStart().startsWith('{')) {
     // A JSON file stays JSON.
     return { defaultKeyType: 'QUOTE_DOUBLE', defaultStringType: 'QUOTE_DOUBLE' };
@@ -44,14 +44,14 @@ function layoutOf(text: string): ToStringOptions {
   return { indent: Math.min(8, Math.max(2, indent)), indentSeq: indent > 0 };
 }
 
-function rootOf(document: Document): YAMLMap {
+function getOrCreateRoot(document: Document): YAMLMap {
   if (document.contents === null) document.contents = document.createNode({ apiVersion: 'v1', kind: 'Config' });
   if (!isMap(document.contents)) throw unusableFile('is not a kubeconfig');
   return document.contents;
 }
 
 function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
-  const root = rootOf(document);
+  const root = getOrCreateRoot(document);
   const existing = root.get(lists[kind], true);
   if (isAlias(existing)) throw unusableFile('has YAML aliases where entries must be written');
   if (isSeq(existing)) {
@@ -96,7 +96,7 @@ function write(document: Document, entry: EntryPlan, values: KubeconfigFields): 
 }
 
 /** Returns everything that the merge must not change. */
-function restOf(content: ReturnType<typeof readFileContent>, { entries }: KubeconfigPlan): unknown {
+function getUntouchedContent(content: ReturnType<typeof readFileContent>, { entries }: KubeconfigPlan): unknown {
   const without = (list: readonly { readonly name: string }[], entry: EntryPlan) =>
     list.filter(({ name }) => name !== entry.name || entry.change === 'unchanged');
   return {
@@ -127,10 +127,10 @@ function mergedKubeconfig(before: string | null, offer: Offer, plan: KubeconfigP
   write(document, user, offer.user);
   write(document, context, { ...offer.context, cluster: cluster.name, user: user.name });
   const current = plan.writesCurrent ? context.name : contentBefore?.['current-context'] || '';
-  if (plan.writesCurrent || before === null) rootOf(document).set('current-context', current);
+  if (plan.writesCurrent || before === null) getOrCreateRoot(document).set('current-context', current);
   const result = stringified(document, text);
   const contentAfter = readFileContent(parseFile(result));
-  const isKept = isDeepStrictEqual(restOf(contentBefore, plan), restOf(contentAfter, plan));
+  const isKept = isDeepStrictEqual(getUntouchedContent(contentBefore, plan), getUntouchedContent(contentAfter, plan));
   if (!isKept || (contentAfter?.['current-context'] || '') !== current) {
     throw unusableFile('cannot be changed alone, because other entries share its content');
   }
@@ -139,7 +139,7 @@ function mergedKubeconfig(before: string | null, offer: Offer, plan: KubeconfigP
 
 function stringified(document: Document, text: string): string {
   try {
-    return document.toString({ lineWidth: 0, ...layoutOf(text) });
+    return document.toString({ lineWidth: 0, ...detectYamlStyle(text) });
   } catch {
     // An alias refers to an anchor in the entry that was replaced.
     throw unusableFile('has aliases to the entry that would be replaced');

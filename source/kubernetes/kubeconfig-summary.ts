@@ -25,7 +25,7 @@ const offerSchema = z.object({
   clusters: z.array(z.object({ name: z.string(), cluster: fields })),
   users: z.array(z.object({ name: z.string(), user: fields })),
 });
-const listOf = (key: string) =>
+const createEntryListSchema = (key: string) =>
   z
     .array(named.and(z.looseObject({ [key]: fields.nullish() })))
     .nullish()
@@ -34,9 +34,9 @@ const fileSchema = z
   .looseObject({
     kind: z.literal('Config').nullish(),
     'current-context': z.string().nullish(),
-    clusters: listOf('cluster'),
-    users: listOf('user'),
-    contexts: listOf('context'),
+    clusters: createEntryListSchema('cluster'),
+    users: createEntryListSchema('user'),
+    contexts: createEntryListSchema('context'),
   })
   .nullable();
 

@@ -60,21 +60,21 @@ const maxKubeconfigLength = 1024 * 1024;
  */
 export function readKubeconfig(text: string): ApiConnection {
   const { cluster, user } = currentContext(parse(text));
-  const url = serverOf(cluster);
-  const token = tokenOf(user);
+  const url = parseServerUrl(cluster);
+  const token = getValidToken(user);
   const certificate = decoded(user['client-certificate-data']);
   if (token === null && certificate === null) {
     throw user.exec || user['auth-provider'] ? needsPlugin() : unusable('has neither a client certificate nor a token');
   }
-  const proxy = proxyOf(cluster);
+  const proxy = parseProxyUrl(cluster);
   if (url.protocol === 'http:') return { url, tls: null, token, proxy, certificateNotAfter: null };
-  const context = contextOf(cluster, certificate, decoded(user['client-key-data']));
+  const context = createTlsContext(cluster, certificate, decoded(user['client-key-data']));
   return {
     url,
     tls: { context, serverName: cluster['tls-server-name'] || null },
     token,
     proxy,
-    certificateNotAfter: certificate === null ? null : endOf(certificate),
+    certificateNotAfter: certificate === null ? null : getCertificateExpiry(certificate),
   };
 }
 
@@ -124,7 +124,7 @@ function currentContext(file: z.output<typeof fileSchema>): { cluster: Cluster; 
 /** Only literal loopback addresses match, because a host name could resolve to anywhere. */
 const loopback = /^(127\.\d+\.\d+\.\d+|\[::1\])$/;
 
-function serverOf({ server }: Cluster): URL {
+function parseServerUrl({ server }: Cluster): URL {
   const url = URL.parse(server);
   if (!url || (url.protocol !== 'https:' && url.protocol !== 'http:')) {
     throw unusable('has a server URL without https');
@@ -136,7 +136,7 @@ function serverOf({ server }: Cluster): URL {
   return url;
 }
 
-function proxyOf({ 'proxy-url': text }: Cluster): URL | null {
+function parseProxyUrl({ 'proxy-url': text }: Cluster): URL | null {
   if (!text) return null;
   const proxy = parseProxy(text);
   if (proxy === null) throw unusable('has a proxy-url that is not an http, https or socks5 URL');
@@ -144,7 +144,7 @@ function proxyOf({ 'proxy-url': text }: Cluster): URL | null {
 }
 
 /** The token goes into an HTTP header, so it may only have printable characters. */
-function tokenOf({ token }: User): string | null {
+function getValidToken({ token }: User): string | null {
   if (!token) return null;
   if (!/^[\x21-\x7e]+$/.test(token)) throw unusable('has an invalid token');
   return token;
@@ -154,7 +154,7 @@ function decoded(data: string | null | undefined): string | null {
   return data ? Buffer.from(data, 'base64').toString() : null;
 }
 
-function contextOf(cluster: Cluster, certificate: string | null, key: string | null): SecureContext {
+function createTlsContext(cluster: Cluster, certificate: string | null, key: string | null): SecureContext {
   const authority = decoded(cluster['certificate-authority-data']);
   try {
     return createSecureContext({
@@ -167,7 +167,7 @@ function contextOf(cluster: Cluster, certificate: string | null, key: string | n
   }
 }
 
-function endOf(certificate: string): number | null {
+function getCertificateExpiry(certificate: string): number | null {
   try {
     const end = Date.parse(new X509Certificate(certificate).validTo);
     return Number.isNaN(end) ? null : end;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { momentOf } from '../domain/age.ts';
+import { parseTimestamp } from '../domain/age.ts';
 import type { PodWarning } from '../domain/doctor/kubernetes.ts';
-import { processesOf } from '../domain/tabs/container-status.ts';
+import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { type Limits, withApi } from './api.ts';
 import { readList } from './read-kubernetes.ts';
@@ -17,7 +17,7 @@ const messageText = z
   .nullish()
   .transform((text) => sanitizeMessage(text ?? ''));
 
-const moment = z.string().nullish().transform(momentOf);
+const moment = z.string().nullish().transform(parseTimestamp);
 
 /** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
@@ -92,7 +92,7 @@ export const podWarningsSchema = z
     }
     const unplaced = status?.conditions.find((one) => one.type === 'PodScheduled' && one.status === 'False');
     if (unplaced) {
-      const since = momentOf(unplaced.lastTransitionTime);
+      const since = parseTimestamp(unplaced.lastTransitionTime);
       return [{ ...about, message: unplaced.message ?? '', at: since, held: { state: 'Pending', node } }];
     }
     return [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
@@ -106,7 +106,7 @@ export const podWarningsSchema = z
         node,
         isReady,
         restarts,
-        ...processesOf([one]),
+        ...summarizeContainerStates([one]),
         ...(spec?.runtimeClassName && { runtimeClass: spec.runtimeClassName }),
       };
       return [{ ...about, reason, message: `${reason}: ${message}`, at, pod }];

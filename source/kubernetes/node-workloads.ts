@@ -27,16 +27,16 @@ const podSchema = z.object({
 type Pod = z.output<typeof podSchema>;
 
 /** Init containers come first, because while one is failing, the others only report that the pod is initialising. */
-const containersOf = ({ status }: Pod) => [
+const getContainerStatuses = ({ status }: Pod) => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
 ];
 
 /** Returns text such as "CrashLoopBackOff, exit code 1", or null if the pod is ready. */
-function problemOf(pod: Pod): string | null {
+function describePodProblem(pod: Pod): string | null {
   const ready = pod.status?.conditions.find(({ type }) => type === 'Ready');
   if (ready?.status === 'True') return null;
-  const failing = containersOf(pod).find((one) => one.state?.waiting ?? one.state?.terminated?.exitCode);
+  const failing = getContainerStatuses(pod).find((one) => one.state?.waiting ?? one.state?.terminated?.exitCode);
   const { waiting, terminated } = failing?.state ?? {};
   const exitCode = (terminated ?? failing?.lastState?.terminated)?.exitCode;
   const details = [(waiting ?? terminated)?.reason, exitCode ? `exit code ${exitCode}` : waiting?.message];
@@ -44,11 +44,11 @@ function problemOf(pod: Pod): string | null {
 }
 
 /** Only DaemonSet and static pods count. Other pods may start on any node, so they say nothing about this one. */
-function workloadOf(pod: Pod, node: string): readonly Workload[] {
+function toWorkloads(pod: Pod, node: string): readonly Workload[] {
   const { namespace, name, ownerReferences, deletionTimestamp } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   if (deletionTimestamp || (owner?.kind !== 'DaemonSet' && owner?.kind !== 'Node')) return [];
-  const containers = containersOf(pod);
+  const containers = getContainerStatuses(pod);
   const isBackingOff = containers.some((one) => one.state?.waiting?.reason === 'CrashLoopBackOff');
   const isStatic = owner.kind === 'Node';
   return [
@@ -56,7 +56,7 @@ function workloadOf(pod: Pod, node: string): readonly Workload[] {
       kind: isStatic ? 'static pod' : 'DaemonSet pod',
       id: `${namespace}/${isStatic ? staticPodId(name, node) : owner.name}`,
       name: `${namespace}/${name}`,
-      problem: problemOf(pod),
+      problem: describePodProblem(pod),
       restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
       ...(isBackingOff && { failure: 'backing off' }),
     },
@@ -85,7 +85,7 @@ export function listWorkloads(
   const fieldSelector = `spec.nodeName=${node},${podsList.fieldSelector}`;
   return withApi(kubeconfig, limits, async (api) => {
     const pods = await readList(api, { ...podsList, fieldSelector, item: podSchema });
-    const workloads = pods.flatMap((pod) => workloadOf(pod, node));
+    const workloads = pods.flatMap((pod) => toWorkloads(pod, node));
     const missing = expected.filter((id) => !workloads.some((one) => one.id === id));
     const existing = missing.length === 0 ? [] : await readList(api, daemonSets).catch(() => missing);
     return { workloads, deletedDaemonSets: missing.filter((id) => !existing.includes(id)) };

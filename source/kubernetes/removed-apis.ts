@@ -24,7 +24,7 @@ const countSchema = z
   );
 
 /** Returns 0 for a resource that this Kubernetes version does not have. */
-async function countOf(api: Api, resource: string): Promise<number> {
+async function countObjects(api: Api, resource: string): Promise<number> {
   const text = await api.text(`/apis/${resource}?limit=1`, resource);
   if (text === null) return 0;
   const { success, data } = countSchema.safeParse(text);
@@ -79,7 +79,7 @@ export function readApisInUse(
     const metrics = await api.text('/metrics', 'metrics');
     // Every API server has `apiserver_` metrics, so a response without them comes from something else.
     if (metrics === null || !/^apiserver_/m.test(metrics)) throw unreadable(api.connection, 'metrics', false);
-    const counts = await Promise.all(resources.map((one) => countOf(api, one)));
+    const counts = await Promise.all(resources.map((one) => countObjects(api, one)));
     return {
       requested: requestedApis(metrics, from, to),
       lost: resources.flatMap((resource, index) =>

@@ -85,7 +85,7 @@ function send(url: URL, options: http.RequestOptions, body?: string): Promise<ht
 /** A page of a list is a few MB at most. */
 const maxResponseBytes = 32 * 1024 * 1024;
 
-async function textOf(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
+async function readResponseText(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -148,7 +148,7 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
     };
     const to = new URL(base + path, url.origin);
     const response = await send(to, { agent, signal, method, headers }, body && JSON.stringify(body.value));
-    const text = await textOf(connection, response);
+    const text = await readResponseText(connection, response);
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   }
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { isAddress } from '../domain/address.ts';
-import { momentOf } from '../domain/age.ts';
+import { parseTimestamp } from '../domain/age.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
 import type { DisruptionBudget, LabelledNode, NodeTerm, Pod, Toleration } from '../domain/preflight/disruptions.ts';
@@ -36,7 +36,7 @@ function isReady(all: z.output<typeof conditions>): boolean {
 
 /** Returns when the Ready condition last changed, in ms since the epoch, or null if that is not reported. */
 export const readyChangedAt = (all: z.output<typeof conditions>): number | null =>
-  momentOf(all.find(({ type }) => type === 'Ready')?.lastTransitionTime);
+  parseTimestamp(all.find(({ type }) => type === 'Ready')?.lastTransitionTime);
 
 const text = z
   .string()
@@ -97,7 +97,7 @@ export const machineSchema = z
       .map((one) => ({
         type: one.type,
         message: one.message ?? '',
-        since: momentOf(one.lastTransitionTime),
+        since: parseTimestamp(one.lastTransitionTime),
       }));
     return {
       name,
@@ -133,7 +133,7 @@ const placement = z.object({
 });
 
 /** The Gt and Lt operators are rare and are treated as satisfied, so that they raise no false warning. */
-function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
+function getNodeTerms({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
   return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({
@@ -164,7 +164,7 @@ export const podSchema = z
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
     const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGrace;
-    const nodeTerms = spec ? nodeTermsOf(spec) : [];
+    const nodeTerms = spec ? getNodeTerms(spec) : [];
     return {
       namespace: metadata.namespace,
       name: metadata.name,

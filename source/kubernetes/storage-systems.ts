@@ -35,12 +35,12 @@ export const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error
   error instanceof AppError && kinds.includes(error.kind);
 
 /** Rethrows anything that is not a failure of the cluster, i.e. a cancellation or a bug. */
-export function problemOf(error: unknown): string {
+export function getMessageOrRethrow(error: unknown): string {
   if (error instanceof AppError && error.kind !== 'cancelled') return error.message;
   throw error;
 }
 
-export const undiscovered = (error: unknown): Discovery => ({ problem: problemOf(error) });
+export const undiscovered = (error: unknown): Discovery => ({ problem: getMessageOrRethrow(error) });
 
 /** Lists the API groups in one request. Throws an AppError if the API server does not respond. */
 export async function findGroups(api: Api): Promise<Discovery> {
@@ -119,7 +119,7 @@ export async function readSystems(discovery: Discovery, sources: Sources): Promi
         return readSystem(system, sources).catch((error: unknown) => ({
           id,
           title,
-          problem: problemOf(error),
+          problem: getMessageOrRethrow(error),
         }));
       }
       return {

@@ -54,7 +54,7 @@ const socks5: Handshake = async (socket, read, { username, password }, server) =
   return null;
 };
 
-function readerOf(chunks: AsyncIterator<Buffer[]>): Read {
+function createByteReader(chunks: AsyncIterator<Buffer[]>): Read {
   let held = Buffer.alloc(0);
   return async (count) => {
     while (held.length < count) {
@@ -104,7 +104,7 @@ async function negotiate(socket: Socket, proxy: URL, server: URL): Promise<strin
   const chunks = on(socket, 'data', { close: ['close'] });
   try {
     const handshake = proxy.protocol.startsWith('socks') ? socks5 : httpConnect;
-    return await handshake(socket, readerOf(chunks), proxy, server);
+    return await handshake(socket, createByteReader(chunks), proxy, server);
   } catch (error) {
     const { code = 'ECONNRESET' } = error as NodeJS.ErrnoException;
     return socketProblems[code] ?? `failed (${code})`;

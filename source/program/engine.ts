@@ -1,7 +1,7 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
 import { createArchive, type LogArchive } from '../domain/logs/archive.ts';
-import { bootMarkerOf } from '../domain/node.ts';
+import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import { type Audit, openAudit, withIds } from '../state/audit.ts';
 import { type ClusterState, initialCluster } from '../state/cluster.ts';
@@ -122,7 +122,7 @@ function openLogs(
     archive,
     follow: feed.follow,
     onRenewal: (address, callback) => onRenewal(store, address, callback),
-    bootMarker: (address) => bootMarkerOf(nodeOf(address)),
+    bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
     listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
     tailLines: logs.tailLines,

@@ -9,7 +9,7 @@ import {
 import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
-import { hostOf, isAddress } from '../domain/address.ts';
+import { isAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { setOwnKeys } from '../domain/own-keys.ts';
 import type { Download } from '../state/releases/read-lists.ts';
@@ -118,7 +118,7 @@ export async function find(
 
 /** The name resolver is only loaded if a node is given by name. */
 async function addressed(settings: Settings, transport: Transport, places: Places): Promise<Addressed> {
-  if (settings.nodes.every((node) => isAddress(hostOf(node)))) return { settings, typedNames: new Map() };
+  if (settings.nodes.every((node) => isAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
   const remembered = readRemembered(stateFolder(places), settings).nodes;
   return withAddresses({ settings, transport, remembered });
@@ -217,7 +217,7 @@ export function missingLines({ message, hint, searched }: Missing): readonly str
 }
 
 /** Returns the configuration's warnings, and anything else worth knowing before the first response arrives. */
-export function warningsOf(settings: Settings, now: number): readonly string[] {
+export function listStartupWarnings(settings: Settings, now: number): readonly string[] {
   const { warnings, certificateNotAfter, talosconfig } = settings;
   if (certificateNotAfter === null || certificateNotAfter > now) return warnings;
   const day = new Date(certificateNotAfter).toISOString().slice(0, 10);

@@ -26,7 +26,7 @@ export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
   ];
 }
 
-const keyOf = ({ command, nodes, endpoint, timeoutMs }: Call): string =>
+const getCallKey = ({ command, nodes, endpoint, timeoutMs }: Call): string =>
   JSON.stringify([command, nodes, endpoint, timeoutMs]);
 
 export interface Started {
@@ -42,16 +42,16 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
     const abort = new AbortController();
     const response = runner.run({ ...call, signal: abort.signal });
     // A rejected call is forgotten, because it will be rejected again when it is really made.
-    response.catch(() => started.delete(keyOf(call)));
-    started.set(keyOf(call), { answer: response, abort });
+    response.catch(() => started.delete(getCallKey(call)));
+    started.set(getCallKey(call), { answer: response, abort });
     return response;
   });
   const taking: Runner = {
     ...runner,
     run(call) {
-      const known = started.get(keyOf(call));
+      const known = started.get(getCallKey(call));
       if (!known) return runner.run(call);
-      started.delete(keyOf(call));
+      started.delete(getCallKey(call));
       const stop = (): void => known.abort.abort();
       if (call.signal?.aborted) stop();
       call.signal?.addEventListener('abort', stop, { once: true });

@@ -37,11 +37,11 @@ export function startKey(at: Places, flags: Flags): string {
   return JSON.stringify([flags, at.workingDirectory, at.homeDirectory, ...environment]);
 }
 
-export const fileOf = (at: Places, key: string): string =>
+export const getStartCachePath = (at: Places, key: string): string =>
   path.join(stateFolder(at), 'starts', `${hash(key) % places}.json`);
 
 /** Returns a string that changes whenever the file does. */
-export function startStampOf(file: string): string {
+export function readFileStamp(file: string): string {
   const stats = statSync(file, { throwIfNoEntry: false });
   return stats ? [stats.mtimeMs, stats.size, stats.ino].join(' ') : 'missing';
 }
@@ -53,11 +53,11 @@ const areTexts = (value: unknown): value is readonly string[] => Array.isArray(v
 export function readLastStart(at: Places, flags: Flags): LastStart | null {
   try {
     const key = startKey(at, flags);
-    const file = fileOf(at, key);
+    const file = getStartCachePath(at, key);
     if (statSync(file).size > maxFileBytes) return null;
     const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptStart>;
     const { format, sources = [], context, nodes, names, file: program, args } = entry;
-    if (format !== 1 || entry.key !== key || sources.some(([source, state]) => startStampOf(source) !== state)) {
+    if (format !== 1 || entry.key !== key || sources.some(([source, state]) => readFileStamp(source) !== state)) {
       return null;
     }
     const isWhole = isText(context) && areTexts(nodes) && isText(program) && areTexts(args);

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import type { Settings } from '../config/settings.ts';
-import { hostOf, isAddress } from '../domain/address.ts';
+import { isAddress, toCanonicalHost } from '../domain/address.ts';
 import { mergeInventory, type Nodes } from '../domain/inventory.ts';
 import type { KubernetesMachine, Lists } from '../domain/kubernetes-nodes.ts';
 import { type NodeRecord, newNode, nodeName } from '../domain/node.ts';
@@ -33,10 +33,10 @@ export interface NameSources {
  */
 function listEndpointNodePairs({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
-  const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(hostOf);
+  const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(toCanonicalHost);
   const known = [...new Set(all.filter(isAddress))].slice(0, maxNodesToQuery);
-  const isNode = (endpoint: string): boolean => known.length === 0 || known.includes(hostOf(endpoint));
-  const direct = endpoints.map((endpoint) => [endpoint, hostOf(endpoint)] as const);
+  const isNode = (endpoint: string): boolean => known.length === 0 || known.includes(toCanonicalHost(endpoint));
+  const direct = endpoints.map((endpoint) => [endpoint, toCanonicalHost(endpoint)] as const);
   const through = endpoints.slice(0, 1).flatMap((endpoint) => known.map((node) => [endpoint, node] as const));
   return endpoints.some(isNode) ? [...direct, ...through] : [...through, ...direct];
 }
@@ -71,12 +71,12 @@ async function readKubernetes(client: Client, sources: NameSources): Promise<rea
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
 async function resolveByDns(name: string): Promise<string | null> {
-  const pending = lookup(hostOf(name)).catch(() => null);
+  const pending = lookup(toCanonicalHost(name)).catch(() => null);
   return (await Promise.race([pending, pause(dnsTimeoutMs)]))?.address ?? null;
 }
 
-function machinesOf(lists: Lists, { endpoints }: Settings): readonly NodeRecord[] {
-  const hosts = [...new Set(endpoints.map(hostOf))];
+function buildNodeRecords(lists: Lists, { endpoints }: Settings): readonly NodeRecord[] {
+  const hosts = [...new Set(endpoints.map(toCanonicalHost))];
   const start: Nodes = {
     ids: hosts,
     byId: Object.fromEntries(hosts.map((host) => [host, newNode(host, ['endpoint'])])),
@@ -109,7 +109,7 @@ export interface ResolvedMachines {
  */
 export async function findMachines(names: readonly string[], sources: NameSources): Promise<ResolvedMachines> {
   const { settings, transport, remembered } = sources;
-  const addresses = new Map(names.filter((name) => isAddress(hostOf(name))).map((name) => [name, name]));
+  const addresses = new Map(names.filter((name) => isAddress(toCanonicalHost(name))).map((name) => [name, name]));
   const missing = (): readonly string[] => names.filter((name) => !addresses.has(name));
   if (missing().length === 0 || !settings.talosconfig) return { addresses, machines: [] };
 
@@ -131,7 +131,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
   const client = createClient(runner);
   try {
     const members = await readFromAnyNode(sources, client.readMembers);
-    machines = members === null ? [] : machinesOf({ members, etcdMembers: null }, settings);
+    machines = members === null ? [] : buildNodeRecords({ members, etcdMembers: null }, settings);
     await note(listed);
     if (transport.link === null && !transport.isPractice) await note(resolveByDns);
     if (missing().length > 0 && members !== null) {
@@ -139,7 +139,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
         readFromAnyNode(sources, client.readEtcdMembers),
         readKubernetes(client, sources),
       ]);
-      machines = machinesOf({ members, etcdMembers, kubernetes }, settings);
+      machines = buildNodeRecords({ members, etcdMembers, kubernetes }, settings);
       await note(listed);
     }
   } finally {
@@ -159,7 +159,7 @@ export interface Addressed {
 export async function withAddresses(sources: NameSources): Promise<Addressed> {
   const { settings } = sources;
   const { addresses, machines } = await findMachines(settings.nodes, sources);
-  const addressOf = (name: string): string => addresses.get(name) ?? name;
+  const toAddress = (name: string): string => addresses.get(name) ?? name;
   const unknown = machines.length === 0 ? [] : settings.nodes.filter((name) => !addresses.has(name));
   const warnings = unknown.map((name) => {
     const meant = nearestName(name, machines.map(nodeName));
@@ -169,9 +169,9 @@ export async function withAddresses(sources: NameSources): Promise<Addressed> {
   return {
     settings: {
       ...settings,
-      nodes: [...new Set(settings.nodes.map(addressOf))],
+      nodes: [...new Set(settings.nodes.map(toAddress))],
       warnings: [...settings.warnings, ...warnings],
     },
-    typedNames: new Map(settings.nodes.map((name) => [addressOf(name), name])),
+    typedNames: new Map(settings.nodes.map((name) => [toAddress(name), name])),
   };
 }

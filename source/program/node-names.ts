@@ -1,7 +1,7 @@
 import { didYouMean } from '../config/names.ts';
-import { hostOf, isAlike } from '../domain/address.ts';
-import { hostnameOf, type NodeRecord, nameWithAddress } from '../domain/node.ts';
-import { someOf } from '../domain/words.ts';
+import { isAlike, toCanonicalHost } from '../domain/address.ts';
+import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
+import { formatShortList } from '../domain/words.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -9,18 +9,18 @@ const maxNodesInError = 20;
 
 /** Returns text such as "ryzen (10.0.0.1), intel (10.0.0.2)". */
 export function nodeNamesText(nodes: readonly NodeRecord[]): string {
-  return someOf(nodes.map(nameWithAddress), maxNodesInError);
+  return formatShortList(nodes.map(nameWithAddress), maxNodesInError);
 }
 
 /** The address in use comes first. */
-function namesOf(node: NodeRecord): readonly string[] {
+function listNamesAndAddresses(node: NodeRecord): readonly string[] {
   const { address, announced } = node;
-  return [address, hostnameOf(node) ?? address, ...announced.addresses];
+  return [address, getHostname(node) ?? address, ...announced.addresses];
 }
 
 /** A short host name also matches. */
 export function isCalled(node: NodeRecord, name: string): boolean {
-  return namesOf(node).some((one) => isAlike(one, name));
+  return listNamesAndAddresses(node).some((one) => isAlike(one, name));
 }
 
 /**
@@ -28,10 +28,10 @@ export function isCalled(node: NodeRecord, name: string): boolean {
  * @throws AppError `configuration` if the name is ambiguous
  */
 export function onlyNode(name: string, called: readonly NodeRecord[]): NodeRecord | undefined {
-  const isExactly = (one: string): boolean => hostOf(one) === hostOf(name);
+  const isExactly = (one: string): boolean => toCanonicalHost(one) === toCanonicalHost(name);
   const exact = called.find(({ address }) => isExactly(address));
   if (exact || called.length < 2) return exact ?? called[0];
-  const whole = called.filter((node) => namesOf(node).some(isExactly));
+  const whole = called.filter((node) => listNamesAndAddresses(node).some(isExactly));
   if (whole.length === 1) return whole[0];
   const message = `several nodes are called ${JSON.stringify(sanitizeLine(name))}: ${nodeNamesText(called)}`;
   throw new AppError('configuration', message, 'use its IP address');

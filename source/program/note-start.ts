@@ -4,7 +4,7 @@ import type { Flags, Settings } from '../config/settings.ts';
 import { trustedFolders, trustListPath } from '../config/trust.ts';
 import { buildArguments } from '../talosctl/commands.ts';
 import { firstCalls } from './first-calls.ts';
-import { fileOf, type KeptStart, startKey, startStampOf } from './last-start.ts';
+import { getStartCachePath, type KeptStart, readFileStamp, startKey } from './last-start.ts';
 import type { KeptNodes } from './remembered.ts';
 import { keepForNextStart } from './remembered-file.ts';
 import { startNodes, type Transport } from './way.ts';
@@ -31,13 +31,13 @@ export function describeStart(at: Places, flags: Flags, settings: Settings, tran
   const kept = {
     format: 1,
     key,
-    sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, startStampOf(file)]] as const))),
+    sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, readFileStamp(file)]] as const))),
     context,
     nodes: startNodes(settings).nodes,
     file: transport.file,
     args: buildArguments(call.command, call, transport.identity),
   } as const;
-  return { file: fileOf(at, key), kept };
+  return { file: getStartCachePath(at, key), kept };
 }
 
 /** Saves only the names of the nodes that are shown first, out of those of the whole cluster. */

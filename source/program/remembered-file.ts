@@ -8,7 +8,10 @@ import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembe
 const maxFileBytes = 200_000;
 
 /** Each cluster has its own file. Clusters with the same context name are told apart by their endpoints. */
-function fileOf(stateFolder: string, { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>): string {
+function getCacheFilePath(
+  stateFolder: string,
+  { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>,
+): string {
   const cluster = createHash('sha256').update(JSON.stringify([context, ...endpoints]));
   return path.join(stateFolder, 'names', `${cluster.digest('hex').slice(0, 16)}.json`);
 }
@@ -25,7 +28,7 @@ const nothing: RememberedCluster = { nodes: {}, view: {} };
 /** A missing, damaged or foreign file is treated as empty. */
 export function readRemembered(stateFolder: string, settings: Settings): RememberedCluster {
   try {
-    const file = fileOf(stateFolder, settings);
+    const file = getCacheFilePath(stateFolder, settings);
     if (statSync(file).size > maxFileBytes) return nothing;
     const kept = JSON.parse(readFileSync(file, 'utf8'));
     return { nodes: parseRemembered(kept), view: typeof kept.view === 'object' ? { ...kept.view } : {} };
@@ -56,5 +59,5 @@ export function writeRemembered(
     nodes: old.map(([address, { hostname, role }]) => [address, hostname, role]),
   };
   const names = now.names.nodes.length > 0 ? now.names : before;
-  return keepForNextStart(fileOf(stateFolder, settings), { ...names, view: now.view });
+  return keepForNextStart(getCacheFilePath(stateFolder, settings), { ...names, view: now.view });
 }

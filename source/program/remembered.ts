@@ -1,4 +1,4 @@
-import { hostnameOf, type Remembered, type Role, roleOfNode } from '../domain/node.ts';
+import { getHostname, type Remembered, type Role, roleOfNode } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -35,7 +35,7 @@ export function parseRemembered(kept: unknown): RememberedNodes {
 export function toKeep({ nodes: { ids, byId } }: ClusterState, now: number): KeptNodes {
   const nodes = ids.slice(0, maxSavedNodes).flatMap((id) => {
     const node = byId[id];
-    const hostname = node ? hostnameOf(node) : null;
+    const hostname = node ? getHostname(node) : null;
     return node && hostname !== null ? [[id, hostname, roleOfNode(node)] as const] : [];
   });
   return { at: now, nodes };

@@ -18,7 +18,7 @@ import { openConversions } from './convert/conversion.ts';
 import { changeMuted, openDoctor } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
-import { imageFactoryOf, openExtensions } from './extensions/extensions.ts';
+import { getImageFactory, openExtensions } from './extensions/extensions.ts';
 import type { ClusterSetup } from './find.ts';
 import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
@@ -33,7 +33,7 @@ import type { OpenUpgrade } from './upgrade/upgrade.ts';
 const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];
 
 /** Returns a string that changes whenever a run changes a node's configuration. */
-function changesOf(view: RunView): string {
+function getConfigChangesKey(view: RunView): string {
   if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
   const { plan, nodes } = view.run.state;
   return nodes
@@ -46,9 +46,9 @@ export function compareAfterApply(
   { getState, subscribe }: Pick<RunSource, 'getState' | 'subscribe'>,
   compare: () => void,
 ): () => void {
-  let last = changesOf(getState());
+  let last = getConfigChangesKey(getState());
   return subscribe(() => {
-    const now = changesOf(getState());
+    const now = getConfigChangesKey(getState());
     if (now !== last && now !== '') compare();
     last = now;
   });
@@ -178,7 +178,7 @@ export function openPageSources(
     meters: openMeters(engine, setup),
     drift,
     conversion: openConversions(engine, setup, reader),
-    extensions: openExtensions(imageFactoryOf(setup)),
+    extensions: openExtensions(getImageFactory(setup)),
     certificate: openCertificate(engine, setup),
     contexts: openContexts(engine, setup, onContext),
     manifests: createManifestsSource(async (guide) => {

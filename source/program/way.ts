@@ -1,5 +1,5 @@
 import type { Settings } from '../config/settings.ts';
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import type { NodeSource } from '../domain/node.ts';
 import type { SshLink } from '../jump/link.ts';
 import type { Dial } from '../kubernetes/api.ts';
@@ -30,12 +30,12 @@ export interface Transport {
 }
 
 /** @throws Error if there is no talosconfig, so check that first */
-export function talosIdentityOf({ talosconfig, context }: Settings): Identity {
+export function getTalosIdentity({ talosconfig, context }: Settings): Identity {
   if (!talosconfig || context === null) throw new Error('no talosconfig');
   return { talosconfig: talosconfig.path, context };
 }
 
-export const environmentOf = ({ talosconfig }: Settings): Program['environment'] =>
+export const getTalosctlEnvironment = ({ talosconfig }: Settings): Program['environment'] =>
   talosconfig?.isOmni ? withoutBrowser : {};
 
 /** With an Omni context, all calls wait for a single sign-in. */
@@ -43,29 +43,29 @@ export const throughOmni = ({ talosconfig }: Settings, transport: Transport): Tr
   talosconfig?.isOmni ? { ...transport, open: (path) => omniRunner(transport.open(path)) } : transport;
 
 /** Sets `hasInput` if the step reads an unnamed file. */
-export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
+export const getStepInputOption = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
   command.includes(fileArgument) ? { hasInput: true } : {};
 
 /** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
 export function createLocalTransport(settings: Settings, program: Program): Transport {
   const programAt = (path: string): Program => {
     const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
-    return { ...own, environment: { ...environmentOf(settings), ...own.environment } };
+    return { ...own, environment: { ...getTalosctlEnvironment(settings), ...own.environment } };
   };
   return {
     file: program.file,
     get identity() {
-      return talosIdentityOf(settings);
+      return getTalosIdentity(settings);
     },
-    open: (path) => createProcessRunner(programAt(path), talosIdentityOf(settings)),
+    open: (path) => createProcessRunner(programAt(path), getTalosIdentity(settings)),
     step(path, command, target) {
       const { file, leadingArguments, environment } = programAt(path);
-      const args = buildArguments(command, target, talosIdentityOf(settings));
+      const args = buildArguments(command, target, getTalosIdentity(settings));
       return {
         file,
         arguments: [...leadingArguments, ...args],
         environment: { ...asSent, ...environment },
-        ...stepInputOf(command),
+        ...getStepInputOption(command),
       };
     },
     dial: null,
@@ -84,7 +84,7 @@ export function startNodes(settings: Settings): {
   readonly source: NodeSource;
 } {
   if (settings.nodesFrom === 'none') {
-    return { nodes: [...new Set(settings.endpoints.map(hostOf))], source: 'endpoint' };
+    return { nodes: [...new Set(settings.endpoints.map(toCanonicalHost))], source: 'endpoint' };
   }
   return { nodes: settings.nodes, source: settings.nodesFrom };
 }

@@ -1,6 +1,6 @@
 import { readJson } from './durable.ts';
-import { presenceOf } from './process-identity.ts';
-import { type StepCommand, type StepState, stateOfStep, stepFiles, writersOf } from './step-state.ts';
+import { getProcessStatus } from './process-identity.ts';
+import { findWriterPids, type StepCommand, type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
 /** talosctl gets this long to exit after SIGTERM, because a hung process may never exit. */
 const killDelayMs = 5000;
@@ -16,8 +16,8 @@ function signal(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
   if (state.kind !== 'running') return false;
   const { child } = state;
   // talosctl leads its own process group. This is checked just before signalling, as PIDs are reused.
-  const isThere = child !== null && presenceOf(child) === 'alive';
-  const pids = isThere ? [-child.pid] : writersOf(stepFiles(folder).stdout);
+  const isThere = child !== null && getProcessStatus(child) === 'alive';
+  const pids = isThere ? [-child.pid] : findWriterPids(stepFiles(folder).stdout);
   for (const pid of pids) {
     try {
       process.kill(pid, name);

@@ -69,17 +69,17 @@ function thisMachine(): string {
   }
 }
 
-const startOf = (pid: number): string | 'gone' => startFromProc(pid) ?? readStartTimeFromPs(pid);
+const readStartTime = (pid: number): string | 'gone' => startFromProc(pid) ?? readStartTimeFromPs(pid);
 
 /** Returns null if the process has exited or never existed. */
-export function processIdentityOf(pid: number): ProcessIdentity | null {
-  const startedAt = startOf(pid);
+export function getProcessIdentity(pid: number): ProcessIdentity | null {
+  const startedAt = readStartTime(pid);
   return startedAt === 'gone' ? null : { pid, startedAt, host: thisMachine() };
 }
 
-export function presenceOf(identity: ProcessIdentity): Presence {
+export function getProcessStatus(identity: ProcessIdentity): Presence {
   if (identity.host !== thisMachine()) return 'elsewhere';
-  return startOf(identity.pid) === identity.startedAt ? 'alive' : 'gone';
+  return readStartTime(identity.pid) === identity.startedAt ? 'alive' : 'gone';
 }
 
 /** Validates a value read from a file. Returns null if it is not a process identity. */

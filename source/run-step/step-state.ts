@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'n
 import path from 'node:path';
 import type { StepEnd } from '../domain/run/types.ts';
 import { moveFile, readJson } from './durable.ts';
-import { type ProcessIdentity, presenceOf, toIdentity } from './process-identity.ts';
+import { getProcessStatus, type ProcessIdentity, toIdentity } from './process-identity.ts';
 
 /** The command is an argument array and is never passed to a shell. */
 export interface StepCommand {
@@ -84,7 +84,7 @@ export function endOfStep(folder: string): number | null {
 }
 
 /** Finds the processes whose standard output is this file. This works only on Linux. */
-export function writersOf(file: string): readonly number[] {
+export function findWriterPids(file: string): readonly number[] {
   try {
     const target = realpathSync(file);
     const writes = (pid: string): boolean => {
@@ -103,12 +103,13 @@ export function writersOf(file: string): readonly number[] {
   }
 }
 
-const mayRun = (identity: ProcessIdentity | null): boolean => identity !== null && presenceOf(identity) !== 'gone';
+const mayRun = (identity: ProcessIdentity | null): boolean =>
+  identity !== null && getProcessStatus(identity) !== 'gone';
 
 function isRunning(files: StepFiles, child: ProcessIdentity | null): boolean {
   if (mayRun(child) || mayRun(toIdentity(readJson(files.supervisor)))) return true;
   // The supervisor may have been killed before recording the PID, or talosctl may have outlived its wrapper.
-  return writersOf(files.stdout).length > 0;
+  return findWriterPids(files.stdout).length > 0;
 }
 
 /** This changes nothing. A process on another machine counts as running, because it cannot be checked. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { moveFile, readJson, reserveJson, writeJson } from './durable.ts';
-import { processIdentityOf } from './process-identity.ts';
+import { getProcessIdentity } from './process-identity.ts';
 import { type StepCommand, type StepExit, stepFiles } from './step-state.ts';
 
 /**
@@ -42,7 +42,7 @@ function attempt(write: () => void): void {
 }
 
 /** Signal n is reported as exit code 128 + n, as in a shell. */
-function exitOf(code: number | null, signal: NodeJS.Signals | null): StepExit {
+function toStepExit(code: number | null, signal: NodeJS.Signals | null): StepExit {
   return { kind: 'code', code: code ?? 128 + (signal === null ? 0 : constants.signals[signal]) };
 }
 
@@ -67,12 +67,12 @@ function run(command: StepCommand, outputs: readonly [number, number], write: { 
     return;
   }
   // This is recorded at once, because talosctl would be hard to find if the supervisor were killed.
-  const identity = child.pid === undefined ? null : processIdentityOf(child.pid);
+  const identity = child.pid === undefined ? null : getProcessIdentity(child.pid);
   if (identity !== null) attempt(() => write.child(identity));
   child.on('error', (error) => {
     if (child.pid === undefined) end({ kind: 'not started', reason: error.message });
   });
-  child.on('exit', (code, signal) => end(exitOf(code, signal)));
+  child.on('exit', (code, signal) => end(toStepExit(code, signal)));
   for (const descriptor of outputs) closeSync(descriptor);
 }
 
@@ -83,7 +83,7 @@ function supervise(folder: string): void {
   // Space is reserved before the start, because the disk may be full when talosctl ends.
   const write = { child: reserveJson(files.child), exit: reserveJson(files.exit) };
   const outputs = [openSync(files.stdout, 'ax', 0o600), openSync(files.stderr, 'ax', 0o600)] as const;
-  writeJson(files.supervisor, processIdentityOf(process.pid));
+  writeJson(files.supervisor, getProcessIdentity(process.pid));
   if (moveFile(files.step, files.begun)) run(command, outputs, write);
 }
 

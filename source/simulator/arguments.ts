@@ -299,7 +299,7 @@ const isInsecure = (argv: readonly string[]): boolean =>
   ['apply-config', 'apply', 'get', 'version'].some((command) => argv.includes(command));
 
 /** Returns the key under which a flag's value is stored, or undefined if the flag takes no value. */
-function purposeOf(flag: string, argv: readonly string[]): string | undefined {
+function findValueKey(flag: string, argv: readonly string[]): string | undefined {
   // For these commands `-i` means `--insecure`. For `upgrade` it names the image.
   if (flag === '-i' && isInsecure(argv)) return undefined;
   // For other commands, `-f` means `--follow`.
@@ -311,21 +311,21 @@ function purposeOf(flag: string, argv: readonly string[]): string | undefined {
 function readOne(argv: readonly string[], at: number, { words, values }: Reading): number | string {
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
-  const name = purposeOf(flag, argv);
+  const name = findValueKey(flag, argv);
   if (name) {
     const value = rest.length > 0 ? rest.join('=') : argv[at + 1];
     if (value === undefined) return missingValue(flag);
     values.set(name, [...(values.get(name) ?? []), value]);
     return rest.length > 0 ? 1 : 2;
   }
-  const choice = switchOf(word, argv);
+  const choice = findSwitchKey(word, argv);
   if (choice) values.set(choice, ['true']);
   else if (word.startsWith('-') && word !== '-') return unknownFlag(word);
   else words.push(word);
   return 1;
 }
 
-function switchOf(word: string, argv: readonly string[]): string | undefined {
+function findSwitchKey(word: string, argv: readonly string[]): string | undefined {
   return word === '-i' && isInsecure(argv) ? 'insecure' : switches[word];
 }
 

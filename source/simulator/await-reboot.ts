@@ -22,7 +22,7 @@ export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'b
   return {
     at: call.look().now,
     node: state.node.address,
-    reboot: outcomeOf(world, state, upgrades !== null),
+    reboot: getRebootOutcome(world, state, upgrades !== null),
     away: paced(times.away),
     booting: paced(times.booting),
     running: paced(times.running),
@@ -42,7 +42,7 @@ export function recordUpgrade(call: Call, action: RebootAction): void {
   }
 }
 
-function outcomeOf({ faults }: World, { node, releases }: NodeState, upgrades: boolean): RebootOutcome {
+function getRebootOutcome({ faults }: World, { node, releases }: NodeState, upgrades: boolean): RebootOutcome {
   const has = (name: Parameters<typeof holds>[1]) => holds(faults, name, node.address);
   if (has('upgrade-never-comes-back')) return 'never';
   if (has('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';

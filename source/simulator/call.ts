@@ -1,6 +1,6 @@
 import type { Action } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
-import { outsideOf } from './bare/standing.ts';
+import { getNonMemberReachability } from './bare/standing.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
 import { multiError } from './go-format.ts';
@@ -135,7 +135,7 @@ export function endpointReachability(world: World, endpoint: string): Reachabili
     (fault) => fault.name === 'endpoint-dead' && (fault.node === null || fault.node === node?.address),
   );
   if (dead) return 'refused';
-  if (node) return stateOf(world, node.address)?.reachability ?? outsideOf(world, endpoint);
+  if (node) return findNodeState(world, node.address)?.reachability ?? getNonMemberReachability(world, endpoint);
   if (world.scenario.bare) return virtualReachability(world, endpoint);
   return world.scenario.endpoints.includes(endpoint) ? 'answers' : 'refused';
 }
@@ -164,12 +164,12 @@ export function certificateExpiry({ scenario, faults, now }: World): number {
   return holds('certificate-ends-soon') ? Math.min(scenario.certificateExpiresAt, soon) : scenario.certificateExpiresAt;
 }
 
-export function roleOf({ faults, scenario }: World): Scenario['role'] {
+export function getClientRole({ faults, scenario }: World): Scenario['role'] {
   if (faults.some(({ name }) => name === 'role-reader')) return 'os:reader';
   return faults.some(({ name }) => name === 'role-operator') ? 'os:operator' : scenario.role;
 }
 
-export function stateOf(world: World, name: string): NodeState | undefined {
+export function findNodeState(world: World, name: string): NodeState | undefined {
   return world.byName.get(name);
 }
 
@@ -183,14 +183,14 @@ export const notAuthorized = rpcError('PermissionDenied', 'not authorized');
 
 /** Returns the node for one `-n` value, or the endpoint's error if the node cannot be reached. */
 export function reach(world: World, target: string): NodeState | { readonly error: string } {
-  const state = stateOf(world, target);
-  if (!state) return { error: dialError(target, outsideOf(world, target)) };
+  const state = findNodeState(world, target);
+  if (!state) return { error: dialError(target, getNonMemberReachability(world, target)) };
   return state.reachability === 'answers' ? state : { error: dialError(target, state.reachability) };
 }
 
 /** Waits for the endpoint's dial timeout if any of the nodes is dropping packets. */
 export async function waitForDials(call: Call, nodes: readonly string[]): Promise<void> {
-  const stuck = nodes.some((target) => stateOf(call.world, target)?.reachability === 'blackholed');
+  const stuck = nodes.some((target) => findNodeState(call.world, target)?.reachability === 'blackholed');
   if (stuck) await call.wait(call.world.scenario.dialTimeout);
 }
 

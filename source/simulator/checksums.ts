@@ -33,7 +33,7 @@ function buildZipHeaderFields(name: Buffer, content: Buffer): Buffer {
 }
 
 /** Stores small files uncompressed (PKWARE's APPNOTE.TXT, sections 4.3.7, 4.3.12 and 4.3.16). */
-export function zipOf(files: readonly ZippedFile[]): Uint8Array {
+export function createZipArchive(files: readonly ZippedFile[]): Uint8Array {
   const bodies: Buffer[] = [];
   const directory: Buffer[] = [];
   let at = 0;
@@ -56,6 +56,6 @@ export function zipOf(files: readonly ZippedFile[]): Uint8Array {
 }
 
 /** Returns the fingerprint of the machine's self-signed certificate, as shown on its console. */
-export function fingerprintOf({ address, nodeId }: Pick<SimulatedNode, 'address' | 'nodeId'>): string {
+export function getCertFingerprint({ address, nodeId }: Pick<SimulatedNode, 'address' | 'nodeId'>): string {
   return sha256(`certificate of ${nodeId} at ${address}`).toString('base64');
 }

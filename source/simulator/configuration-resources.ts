@@ -22,7 +22,7 @@ const standards: Readonly<Record<string, string>> = {
   'vm.swappiness': '60',
 };
 
-function parametersOf(state: NodeState): readonly Resource[] {
+function listKernelParamStatuses(state: NodeState): readonly Resource[] {
   const { sysctls = {} } = state.node;
   const names = [...new Set([...Object.keys(ownParameters), ...Object.keys(sysctls)])].toSorted();
   return names.map((name) => {
@@ -62,7 +62,7 @@ function etcFiles(state: NodeState): readonly Resource[] {
 
 /** These resources derive from the active configuration, so they can be compared before and after a change. */
 export const configurationResources: ResourcesByType = {
-  kernelparamstatuses: parametersOf,
+  kernelparamstatuses: listKernelParamStatuses,
   kernelparamspecs: parameterSpecs,
   nodelabelspecs: nodeLabels,
   staticpods: staticPods,

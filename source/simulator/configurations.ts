@@ -26,7 +26,7 @@ interface ConfigurationHistory {
 type Event = ConfigurationAction | ConfigureAction | { readonly at: number; readonly boots: true };
 
 /** Returns a node's past and future configuration states, oldest first. @param boots - its boot times */
-export function standingsOf(
+export function listConfigurationStates(
   address: string,
   actions: readonly Action[],
   boots: readonly number[],

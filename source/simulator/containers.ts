@@ -46,7 +46,7 @@ const access: LogGenerator = {
 /** Each entry has a pod name, the source file shown in its log, and two log messages. */
 type Part = readonly [name: string, file: string, text: string, other: string];
 
-const entryOf = ([name, file, ...texts]: Part, isStatic: boolean): Entry => ({
+const toPodTemplate = ([name, file, ...texts]: Part, isStatic: boolean): Entry => ({
   namespace: 'kube-system',
   name,
   container: name === 'kube-flannel' ? 'flannel' : name,
@@ -90,14 +90,14 @@ const firstPid = 3000;
 const pidsApart = 17;
 
 /** Returns the Kubernetes containers on a machine, sorted by pod name. */
-export function containersOf(world: World, state: NodeState): readonly SimulatedContainer[] {
+export function listSimulatedContainers(world: World, state: NodeState): readonly SimulatedContainer[] {
   const [{ scenario }, { node, drained }] = [world, state];
   const number = String(scenario.nodes.findIndex(({ address }) => address === node.address)).padStart(5, '0');
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');
   // These are in the order of their process IDs.
   const entries = [
-    ...daemons.map((one) => entryOf(one, false)),
-    ...(hasStaticPods ? staticPods.map((one) => entryOf(one, true)) : []),
+    ...daemons.map((one) => toPodTemplate(one, false)),
+    ...(hasStaticPods ? staticPods.map((one) => toPodTemplate(one, true)) : []),
     ...(drained ? [] : [workload]),
   ];
   const all = entries.map(({ namespace, name, container, isStatic, stream, prompter }, index) => {

@@ -1,11 +1,11 @@
-import { deviceOf, disksOf, partitionsOf, userDisksOf } from './disks.ts';
+import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserDisks } from './disks.ts';
 import { humanBytes } from './go-format.ts';
 import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
 import type { AttachedDisk, Disk } from './scenario.ts';
 import type { NodeState } from './world-state.ts';
 
 export const diskResources: ResourcesByType = {
-  disks: (state) => disksOf(state).map((disk) => diskResource(state, disk)),
+  disks: (state) => listSimulatedDisks(state).map((disk) => diskResource(state, disk)),
   systemdisks: (state) => {
     const diskID = systemDiskName(state);
     return diskID === '' ? [] : [sinceBoot(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
@@ -45,14 +45,14 @@ function volumeStatuses(state: NodeState): readonly Resource[] {
   const { installed } = state;
   if (installed.systemDisk === '') return [];
   const volumes = ['EFI', 'EPHEMERAL', 'META', 'STATE'];
-  const own = partitionsOf(installed)
+  const own = listSystemPartitions(installed)
     .filter(({ label }) => volumes.includes(label))
     .toSorted((a, b) => (a.label < b.label ? -1 : 1))
     .map((partition) => {
       const { label, index, bytes } = partition;
-      const location = `/dev/${deviceOf(installed, partition)}`;
+      const location = `/dev/${getPartitionDevice(installed, partition)}`;
       const spec = {
-        ...encryptionOf(state, label),
+        ...getEncryptionFields(state, label),
         location,
         parentLocation: `/dev/${installed.systemDisk}`,
         partitionIndex: index,
@@ -70,7 +70,7 @@ function volumeStatuses(state: NodeState): readonly Resource[] {
 }
 
 /** The result is empty for an unencrypted volume, and always in the recordings. */
-function encryptionOf({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
+function getEncryptionFields({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
   const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
@@ -80,7 +80,7 @@ function discoveredVolumes(state: NodeState): readonly Resource[] {
   const disk = installed.systemDisk;
   const attached = (node.hardware?.disks ?? []).filter(({ id }) => id !== disk);
   if (disk === '') return attached.flatMap((one) => attachedVolumes(state, one));
-  const partitions = partitionsOf(installed).map((partition) => {
+  const partitions = listSystemPartitions(installed).map((partition) => {
     const { index, label, content, bytes } = partition;
     const rest = {
       parent: disk,
@@ -88,10 +88,10 @@ function discoveredVolumes(state: NodeState): readonly Resource[] {
       partition_index: index,
       partition_label: label,
     };
-    return discoveredVolume(state, { id: deviceOf(installed, partition), content, bytes }, rest);
+    return discoveredVolume(state, { id: getPartitionDevice(installed, partition), content, bytes }, rest);
   });
   if (node.hardware) return [...partitions, ...attached.flatMap((one) => attachedVolumes(state, one))];
-  const whole = userDisksOf(state).map(({ id, bytes }) =>
+  const whole = listUserDisks(state).map(({ id, bytes }) =>
     discoveredVolume(state, { id, content: 'bluestore', bytes }, null),
   );
   return [...partitions, ...whole];
@@ -153,8 +153,8 @@ function discoveredVolume(
 function mountStatuses(state: NodeState): readonly Resource[] {
   const places = { EPHEMERAL: '/var', STATE: '/system/state' };
   return Object.entries(places).map(([label, target]) => {
-    const partition = partitionsOf(state.installed).find((one) => one.label === label);
-    const source = partition ? `/dev/${deviceOf(state.installed, partition)}` : '';
+    const partition = listSystemPartitions(state.installed).find((one) => one.label === label);
+    const source = partition ? `/dev/${getPartitionDevice(state.installed, partition)}` : '';
     return sinceBoot(state, label, { encrypted: false, filesystemType: 'xfs', options: [], source, target });
   });
 }

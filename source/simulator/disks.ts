@@ -16,7 +16,7 @@ export interface Partition {
 const mebibyte = 1_048_576;
 
 /** Returns the partitions that the Talos installer creates, for GRUB or for a UKI. */
-export function partitionsOf({ bootedWithUki, bootVolumeBytes, ephemeral }: Installed): readonly Partition[] {
+export function listSystemPartitions({ bootedWithUki, bootVolumeBytes, ephemeral }: Installed): readonly Partition[] {
   const efi = (bytes: number) => ({ label: 'EFI', content: 'vfat', bytes });
   const boot = bootedWithUki
     ? [efi(bootVolumeBytes)]
@@ -34,7 +34,7 @@ export function partitionsOf({ bootedWithUki, bootVolumeBytes, ephemeral }: Inst
 }
 
 /** Returns a device name such as "nvme0n1p4" or "sda4". */
-export function deviceOf({ systemDisk }: Installed, { index }: Partition): string {
+export function getPartitionDevice({ systemDisk }: Installed, { index }: Partition): string {
   return /\d$/.test(systemDisk) ? `${systemDisk}p${index}` : `${systemDisk}${index}`;
 }
 
@@ -51,24 +51,24 @@ const image = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtual' } as co
 const untold = { model: '', serial: '', wwid: '', transport: '' } as const;
 
 /** Lists the mounted images first, then the system disk, then the user's disks. */
-export function disksOf(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
+export function listSimulatedDisks(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
   const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...image, ...untold }));
   const attached = state.node.hardware?.disks;
-  if (attached) return [...images, ...attached.map(diskOf)];
-  return [...images, systemDiskOf(state), ...userDisksOf(state)];
+  if (attached) return [...images, ...attached.map(toSimulatedDisk)];
+  return [...images, getSimulatedSystemDisk(state), ...listUserDisks(state)];
 }
 
-function diskOf({ content: _, partitions: __, ...disk }: AttachedDisk): Disk {
+function toSimulatedDisk({ content: _, partitions: __, ...disk }: AttachedDisk): Disk {
   return { isReadOnly: false, ...disk };
 }
 
 /** These disks are for Kubernetes storage. They need `life` on, because the recorded machines had none. */
-export function userDisksOf({
+export function listUserDisks({
   node,
   installed,
   life,
 }: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
-  if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(diskOf);
+  if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(toSimulatedDisk);
   return (life ? (installed.userDisks ?? []) : []).map((id) => ({
     id,
     model: 'WDC WD20EFZX-68A',
@@ -82,10 +82,10 @@ export function userDisksOf({
   }));
 }
 
-export function systemDiskOf({ node, installed }: Pick<NodeState, 'node' | 'installed'>): Disk {
+export function getSimulatedSystemDisk({ node, installed }: Pick<NodeState, 'node' | 'installed'>): Disk {
   const { systemDisk: id, ephemeral } = installed;
   const attached = node.hardware?.disks.find((disk) => disk.id === id);
-  if (attached) return diskOf(attached);
+  if (attached) return toSimulatedDisk(attached);
   const kind = id.startsWith('nvme') ? models.nvme : id.startsWith('vd') ? models.vd : models.sd;
   const digits = (what: string) => seeded(node.address, what).toString(16).padStart(8, '0');
   return {

@@ -47,7 +47,7 @@ export function revisionAt(
   return from + made + (life ? Math.floor(led / changes) : 0);
 }
 
-export function etcdDataOf({ nodes, now, etcd, scenario, actions }: World, { raftLag }: NodeState): EtcdData {
+export function getMemberEtcdData({ nodes, now, etcd, scenario, actions }: World, { raftLag }: NodeState): EtcdData {
   const revision = revisionAt(scenario, actions, etcd.leaderless, now);
   const addresses = (which: (state: NodeState) => boolean): readonly string[] =>
     nodes.filter(which).map(({ node }) => node.address);
@@ -104,7 +104,7 @@ function writePages(database: Buffer, revision: number): void {
 }
 
 /** Builds the file that `etcd snapshot` writes. A real etcd could not read it. */
-export function snapshotOf(data: EtcdData): Buffer {
+export function buildSnapshotFile(data: EtcdData): Buffer {
   const database = Buffer.alloc(snapshotBytes - checksumBytes, '.');
   writePages(database, data.revision);
   // Kubernetes stores its nodes under such keys.
@@ -116,13 +116,13 @@ export function snapshotOf(data: EtcdData): Buffer {
 /** This is the recorded hash of the initial revision. */
 const firstHash = 'c608b7a3';
 
-function hashOf({ at: _, hostnames: __, ...data }: EtcdData): string {
+function getSnapshotHash({ at: _, hostnames: __, ...data }: EtcdData): string {
   const isFirst = data.revision === firstRevision && data.cordoned.length + data.deleted.length === 0;
   return isFirst ? firstHash : sha256(JSON.stringify(data)).toString('hex', 0, 4);
 }
 
-export const infoOf = (data: EtcdData, keys = 201): string =>
-  `hash ${hashOf(data)}, revision ${data.revision}, total keys ${keys}, total size 45056`;
+export const formatSnapshotInfo = (data: EtcdData, keys = 201): string =>
+  `hash ${getSnapshotHash(data)}, revision ${data.revision}, total keys ${keys}, total size 45056`;
 
 /**
  * A snapshot of a real cluster gives empty data, because nothing in it concerns the simulator.

@@ -1,4 +1,4 @@
-import { notAuthorized, roleOf } from './call.ts';
+import { getClientRole, notAuthorized } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -6,7 +6,14 @@ export type Refusal = { readonly error: string };
 export type Member = SimulatedNode & { readonly etcdMemberId: string };
 
 /** Returns the node's etcd member, or the RPC error if there is none that can respond. */
-export function memberOf({ node, booting, etcdLost, etcdStranded, goingDown, has }: NodeState): Member | Refusal {
+export function connectToEtcdMember({
+  node,
+  booting,
+  etcdLost,
+  etcdStranded,
+  goingDown,
+  has,
+}: NodeState): Member | Refusal {
   if (node.etcdMemberId === null) {
     return { error: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
   }
@@ -19,7 +26,7 @@ export function memberOf({ node, booting, etcdLost, etcdStranded, goingDown, has
 
 /** Returns an error if the role may not change etcd. Talos lets os:operator defragment and disarm alarms. */
 export function changeRefusal(world: World, { byOperator }: { readonly byOperator: boolean }): Refusal | null {
-  const role = roleOf(world);
+  const role = getClientRole(world);
   return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorized;
 }
 

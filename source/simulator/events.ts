@@ -31,7 +31,7 @@ type Happening = Omit<RuntimeEvent, 'bootedAt'>;
  * Returns a machine's events since its last boot before the scenario started, oldest first. It includes the future
  * events of a boot in progress, assuming that nothing else happens.
  */
-export function eventsOf(world: World, state: NodeState): readonly RuntimeEvent[] {
+export function listRuntimeEvents(world: World, state: NodeState): readonly RuntimeEvent[] {
   const { history } = world;
   const { address, bootedAt } = state.node;
   const boots = stretches(history, 'booting', address).map(({ from }) => from);

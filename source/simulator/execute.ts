@@ -1,6 +1,6 @@
 import { type CommandLine, readArguments } from './arguments.ts';
-import { contextOf, parseTalosconfig } from './bare/talosconfig.ts';
-import { type Call, fail, type Surroundings, stateOf, targets } from './call.ts';
+import { findTalosconfigContext, parseTalosconfig } from './bare/talosconfig.ts';
+import { type Call, fail, findNodeState, type Surroundings, targets } from './call.ts';
 import { applyConfig } from './commands/apply-config.ts';
 import { bootstrap } from './commands/bootstrap.ts';
 import { config } from './commands/config.ts';
@@ -135,7 +135,7 @@ export async function execute(argv: readonly string[], surroundings: Surrounding
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */
 async function applyTalosconfigContext(declared: Scenario, line: CommandLine, text: string | null) {
-  const context = contextOf(await parseTalosconfig(text ?? ''), line.context);
+  const context = findTalosconfigContext(await parseTalosconfig(text ?? ''), line.context);
   const { ca = '', endpoints = [], nodes = [], name = '' } = context ?? {};
   return {
     scenario: { ...declared, authority: ca, endpoints, context: name },
@@ -153,7 +153,9 @@ async function run(call: Call): Promise<number> {
 /** Returns whether the fault is active for the whole cluster or for a node that this call targets. */
 function isBroken(call: Call, name: FaultName): boolean {
   const { world } = call;
-  return targets(call).some((target) => holds(world.faults, name, stateOf(world, target)?.node.address ?? target));
+  return targets(call).some((target) =>
+    holds(world.faults, name, findNodeState(world, target)?.node.address ?? target),
+  );
 }
 
 /** A streaming command is cut off when it would have to wait for more data. */

@@ -1,5 +1,5 @@
 import { appendAction } from './folder.ts';
-import { officialExtensions, schematicIdOf } from './schematics.ts';
+import { hashSchematic, officialExtensions } from './schematics.ts';
 
 /** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */
 export function simulateImageFactory(
@@ -15,7 +15,7 @@ export function simulateImageFactory(
     return { text: JSON.stringify(list) };
   }
   if (!url.endsWith('/schematics') || body === undefined) return { problem: 'HTTP status 404' };
-  const id = schematicIdOf(body);
+  const id = hashSchematic(body);
   appendAction(directory, { at: Date.now(), node: null, schematic: id, contents: body });
   return { text: JSON.stringify({ id, schematic: body }) };
 }

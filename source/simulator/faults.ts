@@ -36,7 +36,7 @@ type FaultIndex = ReadonlyMap<FaultName, ReadonlySet<string | null>>;
 /** Faults are looked up dozens of times per node, which adds up in a large cluster. */
 const indexes = new WeakMap<readonly ActiveFault[], FaultIndex>();
 
-function indexOf(faults: readonly ActiveFault[]): FaultIndex {
+function getFaultIndex(faults: readonly ActiveFault[]): FaultIndex {
   const known = indexes.get(faults);
   if (known) return known;
   const index = new Map<FaultName, Set<string | null>>();
@@ -47,7 +47,7 @@ function indexOf(faults: readonly ActiveFault[]): FaultIndex {
 
 /** A fault applies to a node if it names that node or the whole cluster. */
 export function holds(faults: readonly ActiveFault[], name: FaultName, address: string): boolean {
-  const nodes = indexOf(faults).get(name);
+  const nodes = getFaultIndex(faults).get(name);
   return nodes !== undefined && (nodes.has(address) || nodes.has(null));
 }
 

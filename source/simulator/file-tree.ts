@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
-import { containersOf, type SimulatedContainer } from './containers.ts';
-import { digestOf, imagesOf } from './images.ts';
+import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
+import { getFakeImageDigest, listSimulatedImages } from './images.ts';
 import { keptKernelLog } from './kept-kernel-log.ts';
 import { simulatedPodUid } from './kernel-lines.ts';
-import { containerLogOf, keptLines } from './logs.ts';
+import { getSimulatedContainerLog, keptLines } from './logs.ts';
 import { machineConfiguration } from './machine-configuration.ts';
-import { chipsOf } from './meters/sensors.ts';
-import { minorOf } from './scenario.ts';
+import { listSensorChips } from './meters/sensors.ts';
+import { parseMinorVersion } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -74,8 +74,8 @@ function createBuilder(modifiedAt: number, label: string): Builder {
 }
 
 /** Includes everything below the entry, as `talosctl usage` does. */
-export function totalOf({ bytes, entries = [] }: SimulatedFile): number {
-  return entries.reduce((sum, entry) => sum + totalOf(entry), bytes);
+export function getTotalBytes({ bytes, entries = [] }: SimulatedFile): number {
+  return entries.reduce((sum, entry) => sum + getTotalBytes(entry), bytes);
 }
 
 /** A longer chain of links is treated as a loop. */
@@ -107,7 +107,7 @@ const layers = 24;
 const maxLogTextBytes = 20 * 1024 * 1024;
 
 function logText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
-  const log = containerLogOf(world, state, id);
+  const log = getSimulatedContainerLog(world, state, id);
   const text = (log?.tail(keptLines, world.now) ?? []).map((line) => line.text).join('\n');
   const times = Math.ceil(Math.min(bytes, maxLogTextBytes) / Math.max(1, text.length));
   return Array.from({ length: Math.max(1, times) }, () => text).join('\n');
@@ -124,17 +124,17 @@ function logBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, 
 }
 
 function logs(make: Builder, world: World, state: NodeState, rest: number): SimulatedFile {
-  const containers = containersOf(world, state);
-  const nameOf = (one: SimulatedContainer): string => one.id.split(':')[1] ?? '';
+  const containers = listSimulatedContainers(world, state);
+  const getContainerName = (one: SimulatedContainer): string => one.id.split(':')[1] ?? '';
   const pods = containers.map((one) => {
     const bytes = logBytes(one, state, world.now, rest);
     const log = make.file('0.log', bytes, () => logText(world, state, one, bytes));
-    return make.folder(podFolder(one, state), make.folder(nameOf(one), log));
+    return make.folder(podFolder(one, state), make.folder(getContainerName(one), log));
   });
   const links = containers.map((one) =>
     make.link(
       `${one.id.replace(/^(.*)\/(.*):(.*):(.*)$/, '$2_$1_$3-$4')}.log`,
-      `/var/log/pods/${podFolder(one, state)}/${nameOf(one)}/0.log`,
+      `/var/log/pods/${podFolder(one, state)}/${getContainerName(one)}/0.log`,
     ),
   );
   const audit = make.folder(
@@ -145,7 +145,7 @@ function logs(make: Builder, world: World, state: NodeState, rest: number): Simu
     'log',
     ...(state.node.role === 'controlplane' ? [make.folder('audit', audit)] : []),
     make.folder('containers', ...links),
-    ...(minorOf(state.node.talosVersion) >= 12
+    ...(parseMinorVersion(state.node.talosVersion) >= 12
       ? [make.file('kernel.log', 18_400, () => keptKernelLog(world, state))]
       : []),
     make.folder('pods', ...pods),
@@ -156,10 +156,10 @@ const auditLine =
   '{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Metadata","verb":"get","requestURI":"/readyz"}';
 
 function containerd(make: Builder, world: World, state: NodeState, rest: number): SimulatedFile {
-  const images = [...imagesOf(world, state, 'cri'), ...imagesOf(world, state, 'system')];
+  const images = [...listSimulatedImages(world, state, 'cri'), ...listSimulatedImages(world, state, 'system')];
   const names = new Set(images.map(({ name }) => name));
   const blobs = [...names].map((name) =>
-    make.file(digestOf(name).replace('sha256:', ''), 20_000_000 + (seeded(name) % 90_000_000)),
+    make.file(getFakeImageDigest(name).replace('sha256:', ''), 20_000_000 + (seeded(name) % 90_000_000)),
   );
   const weights = Array.from({ length: layers }, (_, at) => 1 + (seeded(state.node.nodeId, 'layer', at) % 40));
   const all = weights.reduce((sum, weight) => sum + weight, 0);
@@ -236,7 +236,7 @@ function varFiles(world: World, state: NodeState): SimulatedFile {
       data(make, rest),
       make.link('run', '/run'),
     );
-  return build(Math.max(0, totalBytes - availableBytes - totalOf(build(0))));
+  return build(Math.max(0, totalBytes - availableBytes - getTotalBytes(build(0))));
 }
 
 const secret = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
@@ -285,7 +285,7 @@ function system(world: World, state: NodeState): SimulatedFile {
 /** Only sensors are simulated. Each chip is in its device's folder, and its class has a link to it. */
 function sys({ now }: World, state: NodeState): SimulatedFile {
   const make = createBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
-  const chips = chipsOf(state, now);
+  const chips = listSensorChips(state, now);
   const below = (some: typeof chips, depth: number): readonly SimulatedFile[] =>
     [...Map.groupBy(some, ({ path }) => path[depth])].flatMap(([name, same]) =>
       name === undefined

@@ -26,7 +26,7 @@ const others: readonly (readonly [manufacturer: string, productName: string, pro
   ['Supermicro', 'AS -1114S-WN10RT', 'AMD EPYC 7232P 8-Core Processor'],
 ];
 
-export function machineOf({ node }: NodeState): Machine {
+export function getSystemInformation({ node }: NodeState): Machine {
   if (node.hardware) {
     const { manufacturer, productName, processor, serialnumber, uuid } = node.hardware.board;
     return { manufacturer, productName, processor, serialnumber, uuid };
@@ -47,7 +47,7 @@ export function machineOf({ node }: NodeState): Machine {
   };
 }
 
-function processorOf({ node }: NodeState, processor: string) {
+function getProcessorDetails({ node }: NodeState, processor: string) {
   const { cores, architecture, hardware } = node;
   if (hardware) {
     const { board } = hardware;
@@ -93,13 +93,13 @@ function modules(state: NodeState): readonly Resource[] {
 
 export const hardwareResources: ResourcesByType = {
   systeminformations: (state) => {
-    const { processor: _, ...machine } = machineOf(state);
+    const { processor: _, ...machine } = getSystemInformation(state);
     const spec = { ...machine, version: '1.0', wakeUpType: 'Power Switch' };
     return [sinceBoot(state, 'systeminformation', spec)];
   },
   processors: (state) => {
-    const { processor } = machineOf(state);
-    const { cores, threads, manufacturer } = processorOf(state, processor);
+    const { processor } = getSystemInformation(state);
+    const { cores, threads, manufacturer } = getProcessorDetails(state, processor);
     const spec = {
       coreCount: cores,
       coreEnabled: cores,

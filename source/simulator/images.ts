@@ -1,9 +1,9 @@
-import { type Call, fail, notAuthorized, reachOne, requestAllNodes, roleOf, targets } from './call.ts';
+import { type Call, fail, getClientRole, notAuthorized, reachOne, requestAllNodes, targets } from './call.ts';
 import { sha256 } from './checksums.ts';
-import { containersOf } from './containers.ts';
+import { listSimulatedContainers } from './containers.ts';
 import { holds } from './faults.ts';
 import { humanBytes, table, timestamp } from './go-format.ts';
-import { isTalosctlFrom, minorOf } from './scenario.ts';
+import { isTalosctlFrom, parseMinorVersion } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -25,22 +25,26 @@ const pulledBeforeBoot = 4000;
 const unusedFor = 3_600_000;
 
 /** In the recordings all images have the same size. With `life` on, each has its own. */
-const bytesOf = (name: string, { life }: NodeState): number =>
+const getImageBytes = (name: string, { life }: NodeState): number =>
   life ? 8_000_000 + (seeded(name, 'bytes') % 140_000_000) : 54_000_000;
 
 /** With `life` on, a node also has the images of its containers, and leftovers from earlier ones. */
 function pulledByLife(world: World, state: NodeState): readonly string[] {
   if (!state.life) return [];
-  const running = new Set(containersOf(world, state).map(({ image }) => image));
+  const running = new Set(listSimulatedContainers(world, state).map(({ image }) => image));
   return [...running, 'registry.k8s.io/web:v0', 'registry.k8s.io/coredns/coredns:v1.11.1'];
 }
 
-export function digestOf(name: string): string {
+export function getFakeImageDigest(name: string): string {
   return `sha256:${sha256(name).toString('hex')}`;
 }
 
 /** The `cri` namespace has the Kubernetes images, and `system` has Talos's own. Both include pulled images. */
-export function imagesOf(world: World, state: NodeState, namespace: ImageNamespace): readonly SimulatedImage[] {
+export function listSimulatedImages(
+  world: World,
+  state: NodeState,
+  namespace: ImageNamespace,
+): readonly SimulatedImage[] {
   const { role, kubernetesVersion, address } = state.node;
   const isControlPlane = role === 'controlplane';
   const kubelet = `ghcr.io/siderolabs/kubelet:${kubernetesVersion}`;
@@ -61,13 +65,13 @@ export function imagesOf(world: World, state: NodeState, namespace: ImageNamespa
   ];
   return dated.map((image) => ({
     ...image,
-    digest: digestOf(image.name),
-    bytes: bytesOf(image.name, state),
+    digest: getFakeImageDigest(image.name),
+    bytes: getImageBytes(image.name, state),
   }));
 }
 
 function etcdImage({ node }: NodeState): string {
-  const minor = minorOf(node.talosVersion);
+  const minor = parseMinorVersion(node.talosVersion);
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
@@ -111,7 +115,7 @@ export async function image(call: Call): Promise<number> {
 
 async function list(call: Call, namespace: ImageNamespace): Promise<number> {
   const answers = await requestAllNodes(call, 'error listing images', (state) =>
-    imagesOf(call.world, state, namespace),
+    listSimulatedImages(call.world, state, namespace),
   );
   if (!answers) return 1;
   const hasLabels = isModern(call);
@@ -137,7 +141,7 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
   const state = await reachOne(call, 'image pull');
   if ('problem' in state) return fail(call, state.problem);
   const target = targets(call)[0] ?? '';
-  const isNewCall = isModern(call) && ('error' in state || minorOf(state.node.talosVersion) >= 13);
+  const isNewCall = isModern(call) && ('error' in state || parseMinorVersion(state.node.talosVersion) >= 13);
   const because = isNewCall ? `error from node ${target}` : 'error pulling image';
   if ('error' in state) return fail(call, `${because}: ${state.error}`);
   const problem = findPullRpcError(call, state, reference, isNewCall);
@@ -145,7 +149,7 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
   const { address } = state.node;
   if (call.world.scenario.life) await call.wait(takes.min + (seeded(address, reference) % takes.spread));
   call.record({ at: call.look().now, image: reference, namespace, node: address });
-  if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${digestOf(reference)}\n`);
+  if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${getFakeImageDigest(reference)}\n`);
   return 0;
 }
 
@@ -153,7 +157,7 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
 const takes = { min: 1500, spread: 2500 } as const;
 
 function findPullRpcError({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
-  if (roleOf(world) !== 'os:admin') return notAuthorized.error;
+  if (getClientRole(world) !== 'os:admin') return notAuthorized.error;
   const problem = pullProblem(world, state, reference);
   if (problem === null) return null;
   const message = isNewCall ? problem : `1 error(s) occurred:\n\t${problem}`;

@@ -1,5 +1,5 @@
-import { getBareMachineStatus, outsideOf } from './bare/standing.ts';
-import { type Call, dialError, stateOf } from './call.ts';
+import { getBareMachineStatus, getNonMemberReachability } from './bare/standing.ts';
+import { type Call, dialError, findNodeState } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -29,8 +29,8 @@ const role = 'os:reader';
 const noNodes = 'failed to determine endpoints';
 
 function waitingAt(world: World, address: string): Waiting | { readonly error: string } {
-  const node = stateOf(world, address);
-  const reachability = node?.reachability ?? outsideOf(world, address);
+  const node = findNodeState(world, address);
+  const reachability = node?.reachability ?? getNonMemberReachability(world, address);
   if (reachability === 'answers' || reachability === 'stranger') return { error: certificateRequired };
   if (reachability !== 'maintenance') return { error: dialError(address, reachability) };
   if (node) return { world: { ...world, scenario: { ...world.scenario, role } }, state: node };

@@ -1,8 +1,8 @@
 import type { FaultName } from './fault-catalogue.ts';
 import { dmesgLine, type LogLine, memoryKillLines } from './kernel-lines.ts';
-import { kernelLogOf } from './logs.ts';
+import { getSimulatedKernelLog } from './logs.ts';
 import { stretches } from './periods.ts';
-import { releasesOf } from './releases.ts';
+import { getMachineReleases } from './releases.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { dayMs } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -45,7 +45,7 @@ function practisedBoots({ history, actions }: World, node: SimulatedNode): reado
         .map(({ from }) => ({ way: cause, at: from })),
     );
     const past = history.filter((period) => period.at <= at);
-    return { at, version: releasesOf(node, actions, past, at).running.talosVersion, after };
+    return { at, version: getMachineReleases(node, actions, past, at).running.talosVersion, after };
   });
 }
 
@@ -74,7 +74,7 @@ export function keptKernelLog(world: World, state: NodeState): string {
   const lines = boots.flatMap(({ at, version }, index) => {
     const end = boots[index + 1]?.after;
     const until = end?.at ?? now;
-    const routine = kernelLogOf(world, { ...state, bootedAt: at }).tail(maxRoutineLinesPerBoot, until);
+    const routine = getSimulatedKernelLog(world, { ...state, bootedAt: at }).tail(maxRoutineLinesPerBoot, until);
     const earlier = kills.filter((line) => line.at > at && line.at < (routine[0]?.at ?? until));
     return [
       dmesgLine(at, 'kern: notice', 'Linux version 6.18.29-talos (root@buildkitsandbox) #1 SMP'),

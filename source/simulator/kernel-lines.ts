@@ -1,4 +1,4 @@
-import { containersOf } from './containers.ts';
+import { listSimulatedContainers } from './containers.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -30,7 +30,9 @@ export function dmesgLine(
 export function memoryKillLines(world: World, state: NodeState): readonly LogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
-  const web = containersOf(world, { ...state, drained: false }).find(({ pod }) => pod.startsWith('default/web'));
+  const web = listSimulatedContainers(world, { ...state, drained: false }).find(({ pod }) =>
+    pod.startsWith('default/web'),
+  );
   const group = `/kubepods/burstable/pod${simulatedPodUid(state.node, web?.pod ?? '')}`;
   return [
     dmesgLine(

@@ -135,14 +135,14 @@ async function handleRequest(
     response.writeHead(200, { 'content-type': 'text/plain' }).end('ok');
     return;
   }
-  const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await bodyOf(request) : '';
+  const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
   const { code, value } = isKnown ? routeRequest(request, body, world, record) : refusal(401, 'Unauthorized');
   if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
 
 /** Returns an empty string if the connection breaks. */
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function readRequestBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   try {
     for await (const chunk of request) chunks.push(chunk as Buffer);
@@ -206,7 +206,7 @@ function customList({ pathname, searchParams }: URL, world: World): ApiResponse 
 function patched(path: string, body: string, world: World, record: Surroundings['record']): ApiResponse {
   const state = nodeAt(path, world);
   if ('code' in state) return state;
-  const wanted = unschedulableOf(body);
+  const wanted = parseUnschedulable(body);
   if (wanted === undefined) return refusal(400, 'the practice cluster patches spec.unschedulable alone');
   const { address: node } = state.node;
   record(wanted ? { at: world.now, fault: 'cordoned', node } : { at: world.now, clear: 'cordoned', node });
@@ -253,7 +253,7 @@ function evicted(path: string, world: World, record: Surroundings['record']): Ap
 }
 
 /** Returns undefined if the patch does not set that field to a boolean or null. */
-function unschedulableOf(body: string): boolean | null | undefined {
+function parseUnschedulable(body: string): boolean | null | undefined {
   try {
     const { spec } = JSON.parse(body) as { spec?: { unschedulable?: unknown } };
     const wanted = spec?.unschedulable;

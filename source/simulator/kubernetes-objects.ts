@@ -1,4 +1,4 @@
-import { containersOf, type SimulatedContainer } from './containers.ts';
+import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { holds } from './faults.ts';
 import { guardedPods, persistentVolumes, storageBudgets, storagePods, volumeAttachments } from './storage/objects.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -87,7 +87,7 @@ const controllers: Readonly<Record<string, Workload>> = {
 
 /** Lists the pods that `talosctl containers -k` shows, plus the pod of the `budget` fault. */
 function pods(world: World, state: NodeState): readonly object[] {
-  const running = containersOf(world, state).map(({ pod: name, id }: SimulatedContainer) => {
+  const running = listSimulatedContainers(world, state).map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
     const one = pod(state, name, app, controllers[app] ?? 'ReplicaSet');
     return app === 'flannel' && isNetworkBroken(world, state) ? { ...one, status: crashingStatus(app) } : one;
@@ -165,28 +165,28 @@ export interface EvictablePod {
   readonly isFollowed?: true;
 }
 
-const causeOf = (name: string, healthy: number, desired: number): string =>
+const formatBudgetCause = (name: string, healthy: number, desired: number): string =>
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
 /** DaemonSet pods and static pods are left out, because a drain does not evict them. */
 export function evictablePods(world: World, state: NodeState): readonly EvictablePod[] {
   const { healthy, desired } = webPods(world);
-  const web = containersOf(world, state).filter(({ id }) => id.split(':')[1] === 'web');
+  const web = listSimulatedContainers(world, state).filter(({ id }) => id.split(':')[1] === 'web');
   return [
     ...(isPinned(world, state)
-      ? [{ name: `default/${pinned(state)}-0`, isHeld: true, cause: causeOf(pinned(state), 1, 1) }]
+      ? [{ name: `default/${pinned(state)}-0`, isHeld: true, cause: formatBudgetCause(pinned(state), 1, 1) }]
       : []),
     ...web.map(({ pod: name }) => ({
       name,
       isHeld: healthy <= desired,
-      cause: causeOf('web', healthy, desired),
+      cause: formatBudgetCause('web', healthy, desired),
     })),
     ...guardedPods(world)
       .filter(({ node }) => node === state.hostname)
       .map(({ id, heldBy }) => ({
         name: id,
         isHeld: heldBy !== null,
-        cause: heldBy ? causeOf(heldBy.name, heldBy.healthy, heldBy.desired) : '',
+        cause: heldBy ? formatBudgetCause(heldBy.name, heldBy.healthy, heldBy.desired) : '',
         isFollowed: true as const,
       })),
   ];

@@ -1,4 +1,4 @@
-import { containersOf } from './containers.ts';
+import { listSimulatedContainers } from './containers.ts';
 import type { Hardware, Port, SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -11,7 +11,7 @@ const server: Hardware = { driver: 'bnxt_en', product: 'BCM57414 NetXtreme-E 10G
 const virtual: Hardware = { driver: 'virtio_net', product: 'Virtio network device' };
 
 /** A machine with two ports bonds them. */
-function portsOf({ node }: NodeState): readonly Port[] {
+function listNetworkPorts({ node }: NodeState): readonly Port[] {
   if (node.hardware) return [node.hardware.port];
   const { address, architecture, installation } = node;
   if (address.startsWith('10.64.')) {
@@ -25,8 +25,8 @@ function portsOf({ node }: NodeState): readonly Port[] {
 }
 
 /** The uplink is the link that carries the machine's address. */
-export const uplinkOf = (state: NodeState): string => {
-  const [first, second] = portsOf(state);
+export const getUplinkName = (state: NodeState): string => {
+  const [first, second] = listNetworkPorts(state);
   return second === undefined ? (first?.name ?? '') : 'bond0';
 };
 
@@ -34,7 +34,7 @@ export const uplinkOf = (state: NodeState): string => {
 const isLoose = ({ node }: NodeState, at: number): boolean => at === 1 && seeded(node.address, 'cable') % 24 === 0;
 
 function ownLinks(state: NodeState): readonly SimulatedLink[] {
-  const ports = portsOf(state);
+  const ports = listNetworkPorts(state);
   const isBond = ports.length > 1;
   const bond = { name: 'bond0', index: 2 + ports.length, kind: 'bond', mtu: 1500, isUp: true };
   const links = ports.map((port, at) => ({
@@ -53,7 +53,7 @@ const inHostNetwork = /^kube-system\/(kube-(flannel|proxy|apiserver|controller-m
 /** With `life` on, each pod that has its own network has one end of a veth pair in the bridge. */
 function podLinks(world: World, state: NodeState, from: number, bridge: number): readonly SimulatedLink[] {
   if (!state.life) return [];
-  return containersOf(world, state)
+  return listSimulatedContainers(world, state)
     .filter(({ pod }) => !inHostNetwork.test(pod))
     .map(({ pod }, at) => ({
       name: `veth${seeded(state.node.address, pod).toString(16).padStart(8, '0')}`,
@@ -66,7 +66,7 @@ function podLinks(world: World, state: NodeState, from: number, bridge: number):
 }
 
 /** Returns the machine's own links, the loopback and flannel's links, sorted by name. */
-export function linksOf(world: World, state: NodeState): readonly SimulatedLink[] {
+export function listSimulatedLinks(world: World, state: NodeState): readonly SimulatedLink[] {
   const own = ownLinks(state);
   const next = 2 + own.length;
   const loopback = { name: 'lo', index: 1, kind: '', mtu: 65_536, isUp: true };
@@ -82,7 +82,7 @@ export function linksOf(world: World, state: NodeState): readonly SimulatedLink[
   return all.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function paceOf({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeState): number {
+function getBytesPerSecond({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeState): number {
   if (!isUp) return 0;
   const whole = 400_000 + (seeded(node.address, 'traffic') % 2_000_000);
   const share = hardware || kind === 'bond' ? 1 : name === 'lo' ? 0.6 : 0.2;
@@ -90,22 +90,22 @@ function paceOf({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeSta
 }
 
 /** Integrates a rate that swings by ±50%, so the total never falls. @param seconds - the time since boot */
-const sumOf = (pace: number, seconds: number, period: number): number =>
+const getTotalTrafficBytes = (pace: number, seconds: number, period: number): number =>
   Math.floor(pace * (seconds + (period / (4 * Math.PI)) * (1 - Math.cos((2 * Math.PI * seconds) / period))));
 
 /** About one machine in five has a bad cable, which corrupts a packet every few seconds. */
-const errorsOf = ({ hardware }: SimulatedLink, { node }: NodeState, seconds: number): number =>
+const countLinkErrors = ({ hardware }: SimulatedLink, { node }: NodeState, seconds: number): number =>
   hardware && seeded(node.address, 'port') % 5 === 0 ? Math.floor(seconds / 7) : 0;
 
 /** The two header lines are copied from the kernel (`dev_seq_show`, net/core/net-procfs.c). */
 export function deviceCounters(world: World, state: NodeState): string {
   const seconds = Math.max(0, (world.now - state.bootedAt) / 1000);
-  const lines = linksOf(world, state).map((link) => {
-    const pace = paceOf(link, state);
+  const lines = listSimulatedLinks(world, state).map((link) => {
+    const pace = getBytesPerSecond(link, state);
     const side = (bytes: number, errors: number) =>
       [bytes, Math.floor(bytes / 900), errors, 0, 0, 0, 0, 0].map((count) => String(count)).join(' ');
-    const received = side(sumOf(pace, seconds, 97), errorsOf(link, state, seconds));
-    return `${link.name.padStart(6)}: ${received} ${side(sumOf(pace * 0.7, seconds, 61), 0)}`;
+    const received = side(getTotalTrafficBytes(pace, seconds, 97), countLinkErrors(link, state, seconds));
+    return `${link.name.padStart(6)}: ${received} ${side(getTotalTrafficBytes(pace * 0.7, seconds, 61), 0)}`;
   });
   return [
     'Inter-|   Receive                                                |  Transmit',

@@ -1,6 +1,6 @@
 import type { Stretch } from './actions.ts';
-import { containersOf } from './containers.ts';
-import { eventsOf } from './events.ts';
+import { listSimulatedContainers } from './containers.ts';
+import { listRuntimeEvents } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { type LogLine, memoryKillLines } from './kernel-lines.ts';
 import { restartDelaysMs } from './life.ts';
@@ -23,7 +23,7 @@ import type { NodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
 function serviceEventLogLines(world: World, state: NodeState, service: string): readonly LogLine[] {
-  const events = eventsOf(world, state).filter(
+  const events = listRuntimeEvents(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
   if (service === 'machined') {
@@ -80,7 +80,7 @@ export const keptLines = 5000;
 const otherLogs: readonly string[] = ['controller-runtime'];
 
 /** Returns null if the machine has no such log. */
-export function logOf(world: World, state: NodeState, service: string): ServiceLog | null {
+export function getSimulatedServiceLog(world: World, state: NodeState, service: string): ServiceLog | null {
   const generator = voices[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
   const isThere = serviceIds(state.node).includes(service) || otherLogs.includes(service);
   if (!generator || !isThere) return null;
@@ -89,7 +89,7 @@ export function logOf(world: World, state: NodeState, service: string): ServiceL
 }
 
 /** This is the log that `dmesg` prints. */
-export function kernelLogOf(world: World, state: NodeState): ServiceLog {
+export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLog {
   const at = state.bootedAt + hangsAfter;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
@@ -101,8 +101,8 @@ export function kernelLogOf(world: World, state: NodeState): ServiceLog {
 }
 
 /** The ID may be given with or without its hash. Returns null if the machine has no such container. */
-export function containerLogOf(world: World, state: NodeState, id: string): ServiceLog | null {
-  const container = containersOf(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
+export function getSimulatedContainerLog(world: World, state: NodeState, id: string): ServiceLog | null {
+  const container = listSimulatedContainers(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
   const rows = [calm(world, state, container.id, container.prompter), ...fromFaults(world, state, container.id)];
   const { between, tail } = mergedLog([], rows);
@@ -165,7 +165,7 @@ function calm(world: World, state: NodeState, service: string, generator: LogGen
   const { every, spread, text } = generator;
   const { scenario } = world;
   const { address } = state.node;
-  const silences = silencesOf(world, state, service);
+  const silences = listSilentPeriods(world, state, service);
   const end = scenario.life ? Number.POSITIVE_INFINITY : scenario.startedAt;
   const chance = (number: number) => seeded(scenario.clusterId, address, service, number);
   const at = (number: number) => number * every + (chance(number) % spread);
@@ -182,7 +182,7 @@ function calm(world: World, state: NodeState, service: string, generator: LogGen
 }
 
 /** Returns the periods in which the service was not running. */
-function silencesOf(world: World, { node }: NodeState, service: string): readonly Stretch[] {
+function listSilentPeriods(world: World, { node }: NodeState, service: string): readonly Stretch[] {
   const { history } = world;
   const failed = service === 'kubelet' ? stretches(history, 'service-failed', node.address) : [];
   const booting = ['kubelet', 'etcd'].includes(service) ? stretches(history, 'booting', node.address) : [];

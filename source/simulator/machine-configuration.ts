@@ -47,7 +47,7 @@ export function configurationText(
 ): string {
   const { role, kubernetesVersion, features = {}, sysctls = {}, nodeLabels = {} } = machine;
   const isControlPlane = role === 'controlplane';
-  const { text, encoded } = secretsOf(scenario);
+  const { text, encoded } = createFakeSecrets(scenario);
   const keyPair = (name: string, indent: string): readonly string[] => [
     `${indent}crt: ${encoded(`${name}-crt`)}`,
     `${indent}key: ${isControlPlane ? encoded(`${name}-key`) : '""'}`,
@@ -106,7 +106,7 @@ export function configurationText(
  * Every practice secret contains FAKE-SECRET, so finding that text anywhere else reveals a leak. Keys and certificates
  * are PEM in base64, as Talos requires, where the marker reads "RkFLRS1TRUNSRVQt".
  */
-function secretsOf({ clusterName }: Scenario) {
+function createFakeSecrets({ clusterName }: Scenario) {
   const text = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
   return {
     text,
@@ -116,7 +116,7 @@ function secretsOf({ clusterName }: Scenario) {
 }
 
 /** A talosconfig identifies its cluster by this CA certificate. */
-export const talosAuthority = (scenario: Scenario): string => secretsOf(scenario).encoded('machine-ca-crt');
+export const talosAuthority = (scenario: Scenario): string => createFakeSecrets(scenario).encoded('machine-ca-crt');
 
 /** Quotes the text unless YAML would read it as a plain string. */
 const toYamlString = (text: string): string =>
@@ -175,7 +175,7 @@ export function factorySchematic({ scenario }: World, { installed }: NodeState):
 }
 
 /** Each machine has its own file, or shares one by role. The address replaces a host name that is not plain. */
-function nameOf({ hostname, address, role }: SimulatedNode, isShared: boolean): string {
+function getConfigFileName({ hostname, address, role }: SimulatedNode, isShared: boolean): string {
   if (isShared) return `${role}.yaml`;
   return `${/^[a-z0-9][a-z0-9.-]*$/.test(hostname) ? hostname : address.replaceAll(':', '-')}.yaml`;
 }
@@ -185,7 +185,7 @@ export function configurationFiles(scenario: Scenario): ReadonlyMap<string, stri
   const isShared = scenario.sharesConfigurations === true;
   const files = new Map<string, string>();
   for (const node of scenario.nodes) {
-    const name = nameOf(node, isShared);
+    const name = getConfigFileName(node, isShared);
     if (files.has(name)) continue;
     const hostname = isShared ? null : node.hostname;
     files.set(name, configurationText(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));

@@ -1,4 +1,4 @@
-import { linksOf, uplinkOf } from './links.ts';
+import { getUplinkName, listSimulatedLinks } from './links.ts';
 import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
@@ -53,7 +53,7 @@ function linkStatus(state: NodeState, link: SimulatedLink): Resource {
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
 function linkSpecs(world: World, state: NodeState): readonly Resource[] {
-  const links = linksOf(world, state)
+  const links = listSimulatedLinks(world, state)
     .filter(({ kind }) => kind === '' || kind === 'bond')
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
   const earlier = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
@@ -63,15 +63,15 @@ function linkSpecs(world: World, state: NodeState): readonly Resource[] {
 }
 
 /** Returns the control planes' configured virtual IP, or invents one for the `virtual-ip-missing` fault. */
-function virtualAddressOf(state: NodeState): string | null {
+function getVirtualIp(state: NodeState): string | null {
   const { virtualAddress } = state.installed;
   if (virtualAddress !== null || !state.has('virtual-ip-missing')) return virtualAddress;
   return state.node.address.replace(/\d+$/, '250');
 }
 
 function operatorSpecs(state: NodeState): readonly Resource[] {
-  const ip = virtualAddressOf(state);
-  const linkName = uplinkOf(state);
+  const ip = getVirtualIp(state);
+  const linkName = getUplinkName(state);
   if (ip === null || state.node.role !== 'controlplane') return [];
   const vip = { gratuitousARP: true, ip };
   const spec = { layer: 'configuration', linkName, operator: 'vip', requireUp: true, vip };
@@ -105,8 +105,8 @@ const podNetwork = ({ node }: NodeState, { nodes }: World): string => {
 
 type Address = readonly [address: string, link: string, scope: string];
 
-function addressesOf(state: NodeState, world: World): readonly Address[] {
-  const uplink = uplinkOf(state);
+function listLinkAddresses(state: NodeState, world: World): readonly Address[] {
+  const uplink = getUplinkName(state);
   const own: Address = [`${state.node.address}/24`, uplink, 'global'];
   if (!state.life) return [own];
   const { virtualAddress } = state.installed;
@@ -127,7 +127,7 @@ function addressesOf(state: NodeState, world: World): readonly Address[] {
 }
 
 function addressStatus(state: NodeState, world: World, [address, linkName, scope]: Address): Resource {
-  const linkIndex = linksOf(world, state).find(({ name }) => name === linkName)?.index ?? 0;
+  const linkIndex = listSimulatedLinks(world, state).find(({ name }) => name === linkName)?.index ?? 0;
   const family = address.includes(':') ? 'inet6' : 'inet4';
   const flags = state.life ? 'permanent' : '';
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
@@ -135,7 +135,7 @@ function addressStatus(state: NodeState, world: World, [address, linkName, scope
 }
 
 /** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
-const gatewayOf = ({ node: { address } }: NodeState): string =>
+const getGatewayAddress = ({ node: { address } }: NodeState): string =>
   address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 
 interface SimulatedRoute {
@@ -146,8 +146,8 @@ interface SimulatedRoute {
   readonly table: 'main' | 'local';
 }
 
-function routesOf(state: NodeState, world: World): readonly SimulatedRoute[] {
-  const uplink = uplinkOf(state);
+function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
+  const uplink = getUplinkName(state);
   const network = state.node.address.replace(/\d+$/, '');
   const makeRoute = (dst: string, link: string, table: SimulatedRoute['table'] = 'main'): SimulatedRoute => ({
     dst,
@@ -165,7 +165,7 @@ function routesOf(state: NodeState, world: World): readonly SimulatedRoute[] {
         makeRoute(`${state.node.address}/32`, uplink, 'local'),
       ]
     : [];
-  return [{ ...makeRoute('', uplink), gateway: gatewayOf(state), metric: 1024 }, ...others];
+  return [{ ...makeRoute('', uplink), gateway: getGatewayAddress(state), metric: 1024 }, ...others];
 }
 
 function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: SimulatedRoute): Resource {
@@ -188,18 +188,18 @@ function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: Si
 }
 
 export const networkResources: ResourcesByType = {
-  linkstatuses: (state, world) => linksOf(world, state).map((link) => linkStatus(state, link)),
-  addressstatuses: (state, world) => addressesOf(state, world).map((one) => addressStatus(state, world, one)),
+  linkstatuses: (state, world) => listSimulatedLinks(world, state).map((link) => linkStatus(state, link)),
+  addressstatuses: (state, world) => listLinkAddresses(state, world).map((one) => addressStatus(state, world, one)),
   nodeaddresses: (state) =>
     ['accumulative', 'current', 'default', 'routed'].map((id) =>
       sinceBoot(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
     ),
-  routestatuses: (state, world) => routesOf(state, world).map((one) => routeStatus(state, one)),
+  routestatuses: (state, world) => listRoutes(state, world).map((one) => routeStatus(state, one)),
   resolverstatuses: (state) => [
-    sinceBoot(state, 'resolvers', { dnsServers: [gatewayOf(state), '1.1.1.1'], searchDomains: [] }),
+    sinceBoot(state, 'resolvers', { dnsServers: [getGatewayAddress(state), '1.1.1.1'], searchDomains: [] }),
   ],
   dnsupstreams: (state) =>
-    [gatewayOf(state), '1.1.1.1'].map((server, at) => {
+    [getGatewayAddress(state), '1.1.1.1'].map((server, at) => {
       const healthy = String(!state.has('name-servers-down'));
       return sinceBoot(state, `#${String(at).padStart(3, '0')} ${server}`, { addr: `${server}:53`, healthy });
     }),

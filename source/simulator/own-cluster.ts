@@ -2,7 +2,7 @@ import { sha256 } from './checksums.ts';
 import { emptySchematic, installation } from './installation.ts';
 import {
   homelab,
-  minorOf,
+  parseMinorVersion,
   type Scenario,
   type SimulatedExtension,
   type SimulatedNode,
@@ -38,7 +38,7 @@ export interface OwnCluster {
 export function ownScenario({ name, nodes }: OwnCluster, now: number): Scenario {
   const endpoints = nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address);
   const [first = ''] = endpoints;
-  const oldest = Math.min(...nodes.map(({ talosVersion }) => minorOf(talosVersion)));
+  const oldest = Math.min(...nodes.map(({ talosVersion }) => parseMinorVersion(talosVersion)));
   return {
     ...homelab(now),
     clusterName: name,
@@ -54,7 +54,7 @@ const recorded: readonly TalosctlVersion[] = ['1.14.0-rc.1', '1.13.3', '1.9.5', 
 
 /** Returns the recorded version closest to this Talos minor. The newer version wins a tie. */
 function nearestTalosctl(minor: number): TalosctlVersion {
-  const distance = (version: TalosctlVersion): number => Math.abs(minorOf(version) - minor);
+  const distance = (version: TalosctlVersion): number => Math.abs(parseMinorVersion(version) - minor);
   return recorded.reduce((best, one) => (distance(one) < distance(best) ? one : best));
 }
 
@@ -87,7 +87,7 @@ function ownNode(own: OwnNode, now: number): SimulatedNode {
 
 /** New machines boot a UKI from Talos 1.10 on. Older ones boot with GRUB, which Talos does not report. */
 function ownInstallation({ schematic, extensions, talosVersion }: OwnNode) {
-  const isNew = minorOf(talosVersion) >= 10;
+  const isNew = parseMinorVersion(talosVersion) >= 10;
   const boot = isNew ? {} : { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 };
   if (schematic !== null) {
     const repository = isNew ? 'metal-installer' : 'installer';
@@ -97,7 +97,7 @@ function ownInstallation({ schematic, extensions, talosVersion }: OwnNode) {
   return installation(`${registry}/installer:${talosVersion}`, boot);
 }
 
-const nodeOf = (
+const createSampleNode = (
   hostname: string,
   address: string,
   role: OwnNode['role'],
@@ -128,11 +128,11 @@ export function neighbours(now: number): readonly Scenario[] {
     {
       name: 'shop',
       nodes: [
-        nodeOf('shop-cp-1', '10.20.0.11', 'controlplane', 'v1.13.1', 'v1.34.1'),
-        nodeOf('shop-cp-2', '10.20.0.12', 'controlplane', 'v1.13.1', 'v1.34.1'),
-        nodeOf('shop-cp-3', '10.20.0.13', 'controlplane', 'v1.13.1', 'v1.34.1'),
-        nodeOf('shop-worker-1', '10.20.0.21', 'worker', 'v1.13.1', 'v1.34.1'),
-        nodeOf('shop-worker-2', '10.20.0.22', 'worker', 'v1.13.1', 'v1.34.1'),
+        createSampleNode('shop-cp-1', '10.20.0.11', 'controlplane', 'v1.13.1', 'v1.34.1'),
+        createSampleNode('shop-cp-2', '10.20.0.12', 'controlplane', 'v1.13.1', 'v1.34.1'),
+        createSampleNode('shop-cp-3', '10.20.0.13', 'controlplane', 'v1.13.1', 'v1.34.1'),
+        createSampleNode('shop-worker-1', '10.20.0.21', 'worker', 'v1.13.1', 'v1.34.1'),
+        createSampleNode('shop-worker-2', '10.20.0.22', 'worker', 'v1.13.1', 'v1.34.1'),
       ],
     },
     now,
@@ -141,8 +141,8 @@ export function neighbours(now: number): readonly Scenario[] {
     {
       name: 'branch',
       nodes: [
-        nodeOf('branch-cp', '10.30.0.11', 'controlplane', 'v1.12.4', 'v1.33.5'),
-        nodeOf('branch-worker', '10.30.0.21', 'worker', 'v1.12.4', 'v1.33.5'),
+        createSampleNode('branch-cp', '10.30.0.11', 'controlplane', 'v1.12.4', 'v1.33.5'),
+        createSampleNode('branch-worker', '10.30.0.21', 'worker', 'v1.12.4', 'v1.33.5'),
       ],
     },
     now,

@@ -8,7 +8,7 @@ import {
   type Stretch,
 } from './actions.ts';
 import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
-import { cutsOff, type NodeConfigurationState, standingsOf } from './configurations.ts';
+import { cutsOff, listConfigurationStates, type NodeConfigurationState } from './configurations.ts';
 import { declaredMembers, membersAfter } from './etcd-members.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import { holds, resolveFault } from './faults.ts';
@@ -16,7 +16,7 @@ import { expandPowerDown, expandReboot, withBoots } from './power.ts';
 import { findNode, type Scenario } from './scenario.ts';
 import { kubeletFaults } from './service-actions.ts';
 
-function faultsOf(active: ApplyAction | null): readonly FaultName[] {
+function getFaultsCausedByConfig(active: ApplyAction | null): readonly FaultName[] {
   if (active === null) return [];
   return [
     ...(cutsOff(active) ? (['node-down'] as const) : []),
@@ -25,10 +25,10 @@ function faultsOf(active: ApplyAction | null): readonly FaultName[] {
 }
 
 /** Sets and clears faults as the node's configuration changes. A boot clears some, so they are set again. */
-function effectsOf(node: string, standings: readonly NodeConfigurationState[]): readonly FaultAction[] {
+function listConfigFaultActions(node: string, standings: readonly NodeConfigurationState[]): readonly FaultAction[] {
   return standings.flatMap(({ at, active }, index) => {
-    const now = faultsOf(active);
-    const before = faultsOf(standings[index - 1]?.active ?? null);
+    const now = getFaultsCausedByConfig(active);
+    const before = getFaultsCausedByConfig(standings[index - 1]?.active ?? null);
     return [
       ...before.filter((name) => !now.includes(name)).map((clear) => ({ at, clear, node })),
       ...now.map((fault) => ({ at, fault, node })),
@@ -94,7 +94,7 @@ function withConfigurations(
   });
   const effects = [...addresses].flatMap((address) => {
     const own = boots.filter((boot) => boot.address === address).map(({ at }) => at);
-    return effectsOf(address, standingsOf(address, recorded, own));
+    return listConfigFaultActions(address, listConfigurationStates(address, recorded, own));
   });
   return [...sorted, ...effects].toSorted((a, b) => a.at - b.at);
 }

@@ -5,20 +5,20 @@ import { resolveFault } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The faults are named after the stage that Talos reports while a machine goes down. */
-const stageOf: Readonly<Record<Descent, FaultName>> = {
+const stageFaultByOperation: Readonly<Record<Descent, FaultName>> = {
   reboot: 'rebooting',
   shutdown: 'shutting-down',
   reset: 'resetting',
 };
 
-const stages = Object.values(stageOf);
+const stages = Object.values(stageFaultByOperation);
 
 const set = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
 const clear = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
 
 /** Returns the fault actions of a power-down that either leaves the machine off or hangs forever. */
 export function expandPowerDown({ at, node, descent, off }: DescentAction): readonly FaultAction[] {
-  const begins = set(at, stageOf[descent], node);
+  const begins = set(at, stageFaultByOperation[descent], node);
   if (off === null) return [begins];
   return [begins, set(at + off, 'powered-off', node), ...endOfStages(at + off, node)];
 }
@@ -38,7 +38,7 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
     number,
     number,
   ];
-  const stage = stageOf[descent];
+  const stage = stageFaultByOperation[descent];
   // A machine may have hung in an earlier power-down, so the other stages are cleared.
   const begins = [...stages.filter((one) => one !== stage).map((one) => clear(at, one, node)), set(at, stage, node)];
   if (reboot === 'never') {
@@ -85,7 +85,7 @@ export function withBoots<Entry extends { readonly at: number }>(
 ): readonly (Entry | FaultAction)[] {
   const down = new Map<string, ReadonlySet<FaultName>>();
   const goesDown = ({ name, node }: Fault) => {
-    const address = dead.includes(name) ? addressOf(scenario, { name, node }) : null;
+    const address = dead.includes(name) ? resolveFaultAddress(scenario, { name, node }) : null;
     if (address !== null) down.set(address, new Set([...(down.get(address) ?? []), name]));
   };
   for (const fault of scenario.faults) goesDown(fault);
@@ -126,7 +126,8 @@ function cleared(
   action: FaultAction & { readonly clear: FaultName | 'all' },
   down: Map<string, ReadonlySet<FaultName>>,
 ): readonly string[] {
-  const wanted = action.node === null ? null : addressOf(scenario, { name: 'powered-off', node: action.node });
+  const wanted =
+    action.node === null ? null : resolveFaultAddress(scenario, { name: 'powered-off', node: action.node });
   return [...down].flatMap(([address, names]) => {
     if (wanted !== null && wanted !== address) return [];
     const left = [...names].filter((name) => action.clear !== 'all' && name !== action.clear);
@@ -137,7 +138,7 @@ function cleared(
   });
 }
 
-function addressOf(scenario: Scenario, fault: Fault): string | null {
+function resolveFaultAddress(scenario: Scenario, fault: Fault): string | null {
   const resolved = resolveFault(scenario, fault);
   return 'problem' in resolved ? null : resolved.node;
 }

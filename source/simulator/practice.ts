@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
-import { certificateExpiry, roleOf } from './call.ts';
-import { fingerprintOf } from './checksums.ts';
+import { certificateExpiry, getClientRole } from './call.ts';
+import { getCertFingerprint } from './checksums.ts';
 import { type ActiveFault, type Fault, faultNames } from './fault-catalogue.ts';
 import { readFault, resolveFault } from './faults.ts';
 import { actionReader, appendAction, folderFiles, folderPrefix, folderVariable, removeLeftovers } from './folder.ts';
@@ -92,11 +92,11 @@ export function createPractice(options: {
     activeFaults,
     certificate: () => {
       const world = worldAt(scenario, readActions(), Date.now());
-      return { role: roleOf(world), notAfter: certificateExpiry(world) };
+      return { role: getClientRole(world), notAfter: certificateExpiry(world) };
     },
     fingerprint: (address) => {
       const machine = scenario.bare?.find(({ node }) => node.address === address);
-      return machine ? fingerprintOf(machine.node) : null;
+      return machine ? getCertFingerprint(machine.node) : null;
     },
     toggle: (fault) => {
       const wanted = check(scenario, fault);

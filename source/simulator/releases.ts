@@ -6,7 +6,7 @@ import { extensionsNamedIn } from './schematics.ts';
 import type { Release, Releases } from './world-state.ts';
 
 /** Returns a machine's releases at `now`. An installation takes effect at the next boot, whatever causes it. */
-export function releasesOf(
+export function getMachineReleases(
   node: SimulatedNode,
   actions: readonly Action[],
   history: readonly Period[],
@@ -30,7 +30,7 @@ export function releasesOf(
 
 function installed(releases: Releases, { install }: InstallAction, posted: readonly SchematicAction[]): Releases {
   const { running, before, next } = releases;
-  if (install !== null) return { ...releases, next: releaseOf(install, running, posted) };
+  if (install !== null) return { ...releases, next: getImageRelease(install, running, posted) };
   // A rollback makes the other installation the default, and that may be the running one.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
@@ -43,9 +43,9 @@ function booted({ running, before, next }: Releases, { outcome }: { readonly out
 }
 
 /** An unknown schematic keeps the current extensions. The default image and the empty schematic have none. */
-function releaseOf(image: string, running: Release, posted: readonly SchematicAction[]): Release {
+function getImageRelease(image: string, running: Release, posted: readonly SchematicAction[]): Release {
   const schematic = /\/([0-9a-f]{64})[:@]/.exec(image)?.[1] ?? null;
-  const talosVersion = versionOf(image) ?? running.talosVersion;
+  const talosVersion = parseInstallerVersion(image) ?? running.talosVersion;
   const { contents } = posted.find((one) => one.schematic === schematic) ?? {};
   if (contents)
     return { talosVersion, schematic, contents, extensions: extensionsNamedIn(contents, running.extensions) };
@@ -58,6 +58,6 @@ function releaseOf(image: string, running: Release, posted: readonly SchematicAc
 }
 
 /** Returns the version in the image's tag, with the leading "v", or null if there is none. */
-export function versionOf(image: string): string | null {
+export function parseInstallerVersion(image: string): string | null {
   return /:(v\d[^/@]*)/.exec(image)?.[1] ?? null;
 }

@@ -3,12 +3,12 @@ import type { CommandLine, PowerFlags } from './arguments.ts';
 import { rebootAction } from './await-reboot.ts';
 import { type Call, withCurrentWorld } from './call.ts';
 import { findRemovalBlocker } from './commands/etcd-changes.ts';
-import { partitionsOf } from './disks.ts';
+import { listSystemPartitions } from './disks.ts';
 import type { ResetSequenceOptions } from './down-lines.ts';
 import { drainInNode, takes as drainTakes } from './drain.ts';
 import { etcdData } from './etcd-members.ts';
 import { holds } from './faults.ts';
-import { minorOf } from './scenario.ts';
+import { parseMinorVersion } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];
@@ -23,7 +23,7 @@ export function flagProblem({ power: { wipeMode, insecure } }: CommandLine): str
 }
 
 /** Returns the error with which the node rejects the reset (v1alpha1_server.go, Reset), or null. */
-export function refusalOf(flags: PowerFlags, { node, installed }: NodeState): string | null {
+export function findResetRejection(flags: PowerFlags, { node, installed }: NodeState): string | null {
   const { wipeMode, userDisks, systemLabels } = flags;
   const invalid = 'reset failed: invalid input, wipe mode';
   if (userDisks.length > 0 && wipeMode === 'system-disk') {
@@ -38,10 +38,10 @@ export function refusalOf(flags: PowerFlags, { node, installed }: NodeState): st
   if (systemLabels.length > 0 && wipeMode === 'user-disks') {
     return `${invalid} USER_DISKS doesn't support SystemPartitionsToWipe parameter`;
   }
-  const labels = partitionsOf(installed).map(({ label }) => label);
+  const labels = listSystemPartitions(installed).map(({ label }) => label);
   const wrong = systemLabels.find((label) => !labels.includes(label));
   if (wrong === undefined) return null;
-  if (minorOf(node.talosVersion) < 8) return `label ${JSON.stringify(wrong)} is not supported`;
+  if (parseMinorVersion(node.talosVersion) < 8) return `label ${JSON.stringify(wrong)} is not supported`;
   const resource = `VolumeStatuses.block.talos.dev(runtime/${wrong}@undefined)`;
   return `failed to get volume status with label ${JSON.stringify(wrong)}: resource ${resource} doesn't exist`;
 }
@@ -72,7 +72,7 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
   return {
     course: { graceful, leaves, system, userDisks: userDisks.length > 0 },
     reboots: flags.reboots,
-    wiped: wipesDisk ? partitionsOf(installed).map(({ label }) => label) : systemLabels,
+    wiped: wipesDisk ? listSystemPartitions(installed).map(({ label }) => label) : systemLabels,
     leavesEtcd: member !== null && !has('etcd-stays'),
     failure:
       refusal !== null

@@ -3,7 +3,7 @@ import { configuredWith, type NodeConfigurationState } from './configurations.ts
 import { holds } from './faults.ts';
 import { memoryUse, processorTime, reading } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { schematicIdOf, schematicWith } from './schematics.ts';
+import { hashSchematic, schematicWith } from './schematics.ts';
 import type { Change, NodeState, World } from './world-state.ts';
 
 export interface Resource {
@@ -23,7 +23,7 @@ export function sinceBoot(state: NodeState, id: string | number, spec: unknown):
 }
 
 /** Returns when an activated or saved configuration last changed the selected value since boot. */
-export function changeOf(
+export function findLastConfigChange(
   { bootedAt, standings }: Pick<NodeState, 'bootedAt' | 'standings'>,
   valueIn: (configState: NodeConfigurationState) => unknown,
 ): Change {
@@ -40,7 +40,7 @@ export function changeInUse(
   state: Pick<NodeState, 'bootedAt' | 'standings' | 'declared'>,
   valueIn: (node: SimulatedNode) => unknown,
 ): Change {
-  return changeOf(state, ({ active }) => valueIn(configuredWith(state.declared, active)));
+  return findLastConfigChange(state, ({ active }) => valueIn(configuredWith(state.declared, active)));
 }
 
 export interface UnmetCondition {
@@ -49,8 +49,8 @@ export interface UnmetCondition {
 }
 
 export function machineStatus(state: NodeState): Resource {
-  const stage = stageOf(state);
-  const unmetConditions = unmetConditionsOf(state);
+  const stage = getMachineStage(state);
+  const unmetConditions = listUnmetConditions(state);
   const ready = unmetConditions.length === 0 && ['booting', 'maintenance', 'running'].includes(stage);
   return {
     id: 'machine',
@@ -62,7 +62,7 @@ export function machineStatus(state: NodeState): Resource {
 /** With any of these faults, the machine waits for a service forever and stays in the booting stage. */
 const neverBoots = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
 
-function stageOf(state: NodeState): string {
+function getMachineStage(state: NodeState): string {
   const { booting, rebooting, goingDown, reachability, withoutCluster } = state;
   if (reachability === 'maintenance') return 'maintenance';
   if (neverBoots.some(state.has)) return 'booting';
@@ -70,7 +70,7 @@ function stageOf(state: NodeState): string {
   return goingDown ?? (rebooting ? 'rebooting' : 'running');
 }
 
-function unmetConditionsOf(state: NodeState): readonly UnmetCondition[] {
+function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
   const { booting, kubeletFailed, rebooting, goingDown, restart } = state;
   if (rebooting || goingDown || state.reachability === 'maintenance') return [];
   if (booting) return [{ name: 'services', reason: 'etcd not running, kubelet not running' }];
@@ -149,14 +149,14 @@ export function nodeStatus(state: NodeState): Resource {
 }
 
 /** Returns the image's schematic file if it was posted to the factory or lists only these extensions. */
-function contentsOf({ installed: { extensions, schematic }, releases }: NodeState): string | null {
+function findSchematicText({ installed: { extensions, schematic }, releases }: NodeState): string | null {
   const text = releases.running.contents ?? schematicWith(extensions);
-  return schematicIdOf(text) === schematic ? text : null;
+  return hashSchematic(text) === schematic ? text : null;
 }
 
 export function extensionStatuses(state: NodeState): readonly Resource[] {
   const { extensions, schematic } = state.installed;
-  const contents = state.life ? contentsOf(state) : null;
+  const contents = state.life ? findSchematicText(state) : null;
   const virtual = {
     ...(contents !== null && { extraInfo: contents }),
     name: 'schematic',

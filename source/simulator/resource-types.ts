@@ -117,7 +117,7 @@ function ownNames(type: string): readonly string[] {
   return parts.slice(0, -1).map((_, at) => parts.slice(0, at + 1).join('.'));
 }
 
-function specOf(one: ResourceType): unknown {
+function buildDefinitionSpec(one: ResourceType): unknown {
   const { type, display, namespace, aliases, columns } = one;
   const isPlain = type !== withoutOwnNames;
   return {
@@ -132,14 +132,14 @@ function specOf(one: ResourceType): unknown {
   };
 }
 
-export const resourceDefinitions = known.map((one) => ({ id: one.type.toLowerCase(), spec: specOf(one) }));
+export const resourceDefinitions = known.map((one) => ({ id: one.type.toLowerCase(), spec: buildDefinitionSpec(one) }));
 
 /** An ambiguous alias matches more than one type. */
 export const typesNamed = (name: string): readonly ResourceType[] =>
   known.filter(({ aliases }) => aliases.includes(name));
 
 /** Matches the full type, a prefix of it that ends before a dot, or the name in the TYPE column. */
-export function typeOf(name: string): ResourceType | undefined {
+export function findTypeByName(name: string): ResourceType | undefined {
   return all.find(
     ({ type, display }) =>
       [type, display].some((one) => one.toLowerCase() === name) || type.toLowerCase().startsWith(`${name}.`),
@@ -147,7 +147,7 @@ export function typeOf(name: string): ResourceType | undefined {
 }
 
 /** Evaluates the column's JSONPath. Only the subset that these columns use is supported. */
-export function cellOf(spec: unknown, { jsonPath }: Column): string {
+export function formatColumnValue(spec: unknown, { jsonPath }: Column): string {
   const wanted = /@\.type=="(\w+)"/.exec(jsonPath)?.[1];
   const keys = [...jsonPath.replace(/\[.*\]/, '').matchAll(/\w+/g)];
   const value = keys.reduce<unknown>((inner, [key]) => {

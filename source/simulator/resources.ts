@@ -8,9 +8,9 @@ import { networkResources } from './network-resources.ts';
 import { stretches } from './periods.ts';
 import {
   changeInUse,
-  changeOf,
   controlPlanePods,
   extensionStatuses,
+  findLastConfigChange,
   machineStatus,
   members,
   memoryStatistics,
@@ -20,10 +20,10 @@ import {
   type ResourcesByType,
   sinceBoot,
 } from './resource-specs.ts';
-import { type ResourceType, resourceDefinitions, typeOf, typesNamed } from './resource-types.ts';
-import { minorOf } from './scenario.ts';
+import { findTypeByName, type ResourceType, resourceDefinitions, typesNamed } from './resource-types.ts';
+import { parseMinorVersion } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import { servicesOf } from './services.ts';
+import { listSimulatedServices } from './services.ts';
 import { staticPodStatus } from './static-pods.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -39,7 +39,7 @@ const resources: ResourcesByType = {
     // The port changes at each boot. Only the configuration conversion reads it.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
     const spec = {
-      config: state.life && minorOf(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
+      config: state.life && parseMinorVersion(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
       expectedNodename: state.hostname,
       image: `ghcr.io/siderolabs/kubelet:${state.node.kubernetesVersion}`,
     };
@@ -123,7 +123,7 @@ const since: Readonly<Record<string, number>> = {
 
 /** As in the recordings, a service that is not running has no resource. */
 function runningServices(state: NodeState, { now }: World): readonly Resource[] {
-  return servicesOf(state, now)
+  return listSimulatedServices(state, now)
     .filter((service) => service.state === 'Running')
     .map(({ id, health, events }) => {
       const healthy = health === 'OK';
@@ -163,7 +163,7 @@ function laterSecurity(state: NodeState): Readonly<Record<string, string>> {
   if (!state.life) return {};
   return {
     ...(state.installed.secureBoot ? { pcrSigningKeyFingerprint: factoryKey } : {}),
-    ...(minorOf(state.node.talosVersion) >= 10 ? { selinuxState: 'enabled, permissive' } : {}),
+    ...(parseMinorVersion(state.node.talosVersion) >= 10 ? { selinuxState: 'enabled, permissive' } : {}),
   };
 }
 
@@ -180,13 +180,13 @@ function securityState(state: NodeState): Resource {
 
 /** Returns the saved configuration (Talos 1.10 and later) and the active one. A request with no ID gets both. */
 function machineConfigurations(state: NodeState, world: World): readonly Resource[] {
-  const isOld = minorOf(state.node.talosVersion) < 10;
+  const isOld = parseMinorVersion(state.node.talosVersion) < 10;
   const all = { persistent: 'disk', v1alpha1: 'active' } as const;
   return Object.entries(all)
     .filter(([id]) => id === 'v1alpha1' || !isOld)
     .map(([id, which]) => ({
       id,
-      change: changeOf(state, (configState) => configState[which]),
+      change: findLastConfigChange(state, (configState) => configState[which]),
       spec: machineConfiguration(world, state, which),
     }));
 }
@@ -198,9 +198,9 @@ export interface ResolvedResourceType extends ResourceType {
 /** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
 export function findResourceType(name: string, state: NodeState): ResolvedResourceType | null {
   const lower = name.toLowerCase();
-  const [type = typeOf(lower), another] = typesNamed(lower);
+  const [type = findTypeByName(lower), another] = typesNamed(lower);
   if (type === undefined || another !== undefined) return null;
   const [key = ''] = type.type.toLowerCase().split('.');
-  if ((since[key] ?? 0) > minorOf(state.node.talosVersion)) return null;
+  if ((since[key] ?? 0) > parseMinorVersion(state.node.talosVersion)) return null;
   return { ...type, of: resources[key] ?? (() => []) };
 }

@@ -199,10 +199,10 @@ export interface Scenario {
 export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.14.0-rc.1';
 
 /** Returns the minor number of a Talos or talosctl version, such as 13 for "v1.13.1". */
-export const minorOf = (version: string): number => Number(version.split('.')[1]);
+export const parseMinorVersion = (version: string): number => Number(version.split('.')[1]);
 
 export const isTalosctlFrom = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
-  minorOf(talosctlVersion) >= minor;
+  parseMinorVersion(talosctlVersion) >= minor;
 
 const year = 365 * 24 * hourMs;
 

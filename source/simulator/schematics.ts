@@ -23,7 +23,7 @@ export const officialExtensions: readonly SimulatedExtension[] = [
   { name: 'zfs', version: '2.3.4', description: 'ZFS file system' },
 ];
 
-export const schematicIdOf = (contents: string): string => sha256(contents).toString('hex');
+export const hashSchematic = (contents: string): string => sha256(contents).toString('hex');
 
 /** Returns a schematic that lists only these extensions. */
 export function schematicWith(extensions: readonly SimulatedExtension[]): string {
@@ -46,7 +46,7 @@ export const extensionsNamedIn = (
 export function withHashedSchematics(scenario: Scenario): Scenario {
   const nodes = scenario.nodes.map((node) => {
     if (node.schematic === null) return node;
-    const schematic = schematicIdOf(schematicWith(node.extensions));
+    const schematic = hashSchematic(schematicWith(node.extensions));
     const installImage = node.installation.installImage?.replace(node.schematic, schematic) ?? null;
     return { ...node, schematic, installation: { ...node.installation, installImage } };
   });

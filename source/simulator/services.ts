@@ -51,7 +51,7 @@ export const quorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>
     ...(Number.isFinite(to) ? [{ state: 'Running', message: healthyMessage, at: to }] : []),
   ]);
 
-function entriesOf({ role, extensions }: SimulatedNode): readonly Entry[] {
+function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly Entry[] {
   const own = catalogue.filter(({ id }) => role === 'controlplane' || !onlyOnControlPlanes.includes(id));
   const added = extensions.flatMap(({ services = [] }) => services).map(extensionEntry);
   return [...own, ...added].toSorted((a, b) => (a.id < b.id ? -1 : 1));
@@ -69,12 +69,12 @@ function extensionEntry(id: string, index: number): Entry {
 
 /** The IDs are in talosctl's order. */
 export function serviceIds(node: SimulatedNode): readonly string[] {
-  return entriesOf(node).map(({ id }) => id);
+  return listServiceDefinitions(node).map(({ id }) => id);
 }
 
 /** Returns a node's services in talosctl's order, each with its newest event first. */
-export function servicesOf(state: NodeState, now: number): readonly SimulatedService[] {
-  return entriesOf(state.node).map((entry) => service(entry, state, now));
+export function listSimulatedServices(state: NodeState, now: number): readonly SimulatedService[] {
+  return listServiceDefinitions(state.node).map((entry) => service(entry, state, now));
 }
 
 function service({ id }: Entry, state: NodeState, now: number): SimulatedService {
@@ -121,7 +121,7 @@ const pullTakes = 20 * 60_000;
 
 /** Returns the start-up events that the service has reached since the last boot, newest first. */
 export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[] {
-  const entry = entriesOf(state.node).find((candidate) => candidate.id === id);
+  const entry = listServiceDefinitions(state.node).find((candidate) => candidate.id === id);
   if (!entry) return [];
   const all = startEvents(entry, state.bootedAt);
   const end = lastStart(state, id);

@@ -1,5 +1,5 @@
 import { type Call, requestAllNodes } from './call.ts';
-import { pidOf } from './commands/processes.ts';
+import { findPidByName } from './commands/processes.ts';
 import { table } from './go-format.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -143,7 +143,7 @@ function recorded({ node: { address } }: NodeState): readonly Socket[] {
   ];
 }
 
-function socketsOf(state: NodeState, world: World, isAll: boolean): readonly Socket[] {
+function listNodeSockets(state: NodeState, world: World, isAll: boolean): readonly Socket[] {
   if (!state.life) return recorded(state);
   return [...(isAll ? listening(state) : []), ...connected(state, world)];
 }
@@ -151,13 +151,13 @@ function socketsOf(state: NodeState, world: World, isAll: boolean): readonly Soc
 /** Simulates `netstat [--all] [--programs]`. A program is printed as PID/name (cmd/talosctl/cmd/talos/netstat.go). */
 export async function netstat(call: Call): Promise<number> {
   const { all, programs } = call.line;
-  const answers = await requestAllNodes(call, '', (state) => socketsOf(state, call.world, all));
+  const answers = await requestAllNodes(call, '', (state) => listNodeSockets(state, call.world, all));
   if (!answers) return 1;
   const rows = answers.flatMap(({ target, state: node, value }) => {
     const pids = new Map<string, number | null>();
     const named = (program: string | null): string => {
       if (program === null) return '-';
-      if (!pids.has(program)) pids.set(program, pidOf(call.world, node, program));
+      if (!pids.has(program)) pids.set(program, findPidByName(call.world, node, program));
       return `${pids.get(program) ?? 0}/${program}`;
     };
     return value.map(({ program, protocol, local, remote, state }) => [

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { changeInUse, controlPlanePods, hasNoQuorum, podsUnready, type Resource, sinceBoot } from './resource-specs.ts';
-import { minorOf, type SimulatedNode } from './scenario.ts';
+import { parseMinorVersion, type SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
 type PodName = (typeof controlPlanePods)[number];
@@ -16,12 +16,12 @@ const authentication = '--authentication-config=/system/config/kubernetes/kube-a
 const roots = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
 /** Returns the container that the node's configuration specifies. */
-function containerOf({ declared }: NodeState, name: PodName, { components = {} }: SimulatedNode) {
+function buildContainerSpec({ declared }: NodeState, name: PodName, { components = {} }: SimulatedNode) {
   const { image, extraArgs = {}, hasDocument } = components[parts[name]] ?? {};
   const flags = Object.entries(extraArgs).map(([flag, value]) => `--${flag}=${value}`);
   // The default image has the cluster's initial version, which is independent of the kubelet's.
   const standard = `registry.k8s.io/${name}:${declared.kubernetesVersion}`;
-  const hasBothForms = name === 'kube-apiserver' && minorOf(declared.talosVersion) >= 14;
+  const hasBothForms = name === 'kube-apiserver' && parseMinorVersion(declared.talosVersion) >= 14;
   const own = hasBothForms ? [hasDocument ? authentication : '--anonymous-auth=false'] : [];
   return {
     command: [`/usr/local/bin/${name}`, ...own, ...flags],
@@ -35,13 +35,13 @@ function containerOf({ declared }: NodeState, name: PodName, { components = {} }
 export function staticPods(state: NodeState): readonly Resource[] {
   if (state.node.role === 'worker') return [];
   return controlPlanePods.map((name) => {
-    const change = changeInUse(state, (node) => containerOf(state, name, node));
+    const change = changeInUse(state, (node) => buildContainerSpec(state, name, node));
     const annotations = {
       'talos.dev/config-file-version': '1',
       'talos.dev/config-version': String(change.version),
       'talos.dev/secrets-version': '1',
     };
-    const container = containerOf(state, name, state.node);
+    const container = buildContainerSpec(state, name, state.node);
     const volumes = container.volumeMounts && [{ hostPath: { path: roots.path }, name: roots.name }];
     const spec = {
       apiVersion: 'v1',
@@ -57,9 +57,9 @@ export function staticPods(state: NodeState): readonly Resource[] {
 const restartTakes = { told: 12_000, done: 25_000 } as const;
 
 /** A pod restarts when its container or the kubelet changes. An API server also restarts for a new scheduler. */
-function restartOf(state: NodeState, name: PodName) {
-  const own = changeInUse(state, (node) => containerOf(state, name, node));
-  const scheduler = changeInUse(state, (node) => containerOf(state, 'kube-scheduler', node).image);
+function findLastPodRestart(state: NodeState, name: PodName) {
+  const own = changeInUse(state, (node) => buildContainerSpec(state, name, node));
+  const scheduler = changeInUse(state, (node) => buildContainerSpec(state, 'kube-scheduler', node).image);
   const kubelet = changeInUse(state, (node) => node.kubernetesVersion);
   const all = [own, kubelet, ...(name === 'kube-apiserver' ? [scheduler] : [])];
   const changes = all.filter(({ version }) => version > 1).map(({ at }) => at);
@@ -76,23 +76,23 @@ const crashesAfter = 22_000;
 /** Counts the exits of a changed API server under `api-server-never-serves`. Returns null if it is unaffected. */
 export function apiServerExits(state: NodeState, { now, scenario }: World): number | null {
   if (!state.has('api-server-never-serves')) return null;
-  const [own, first] = [state.node, state.declared].map((node) => containerOf(state, 'kube-apiserver', node));
+  const [own, first] = [state.node, state.declared].map((node) => buildContainerSpec(state, 'kube-apiserver', node));
   if (isDeepStrictEqual(own, first)) return null;
-  const age = (now - restartOf(state, 'kube-apiserver').ownAt) / scenario.pace - restartTakes.done;
+  const age = (now - findLastPodRestart(state, 'kube-apiserver').ownAt) / scenario.pace - restartTakes.done;
   return Math.max(0, Math.floor(age / crashesAfter));
 }
 
 /** As in the recording real-api-server-ready-but-not-serving, the pod stays ready throughout. */
-function crashesOf(state: NodeState, world: World): object {
+function getNeverServesFields(state: NodeState, world: World): object {
   const exits = apiServerExits(state, world);
   if (!exits) return {};
   const ran = (restartTakes.done + exits * crashesAfter) * world.scenario.pace;
-  const at = new Date(restartOf(state, 'kube-apiserver').ownAt + ran).toISOString().replace(/\.\d+/, '');
-  const idOf = (count: number) => `containerd://${String(count).padStart(64, 'c')}`;
+  const at = new Date(findLastPodRestart(state, 'kube-apiserver').ownAt + ran).toISOString().replace(/\.\d+/, '');
+  const toContainerId = (count: number) => `containerd://${String(count).padStart(64, 'c')}`;
   return {
-    containerID: idOf(exits),
+    containerID: toContainerId(exits),
     lastState: {
-      terminated: { containerID: idOf(exits - 1), exitCode: 255, finishedAt: at, reason: 'Error' },
+      terminated: { containerID: toContainerId(exits - 1), exitCode: 255, finishedAt: at, reason: 'Error' },
     },
     restartCount: exits,
     state: { running: { startedAt: at } },
@@ -100,7 +100,7 @@ function crashesOf(state: NodeState, world: World): object {
 }
 
 /** The container has always just restarted when it is read, so it counts as ready. */
-function crashLoopOf(state: NodeState, { now }: World): object {
+function getCrashLoopFields(state: NodeState, { now }: World): object {
   if (!state.has('api-server-crashes')) return {};
   const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');
   const containerID = `containerd://${'c'.repeat(64)}`;
@@ -122,7 +122,7 @@ function crashLoopOf(state: NodeState, { now }: World): object {
 /** Returns the status that the kubelet reports. The recorded machines reported fewer fields. */
 export function staticPodStatus(state: NodeState, name: PodName, world: World): Resource {
   const { now, scenario } = world;
-  const restart = restartOf(state, name);
+  const restart = findLastPodRestart(state, name);
   const age = (now - restart.at) / scenario.pace;
   const isRestarting = age >= restartTakes.told && age < restartTakes.done;
   const hasQuorum = !(hasNoQuorum(state) && name === 'kube-scheduler');
@@ -131,7 +131,11 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
   const unready = isReady ? {} : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
   const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < restartTakes.told;
   const before = state.standings.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
-  const image = containerOf(state, name, isOld ? { ...state.declared, components: before ?? {} } : state.node).image;
+  const image = buildContainerSpec(
+    state,
+    name,
+    isOld ? { ...state.declared, components: before ?? {} } : state.node,
+  ).image;
   const hasDetails =
     state.has('api-server-crashes') || state.life || restart.at > 0 || state.declared.components !== undefined;
   const own = hasDetails
@@ -143,7 +147,10 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
             ready: isReady,
             restartCount: hasQuorum ? 0 : 4,
             started: isReady,
-            ...(name === 'kube-apiserver' && { ...crashesOf(state, world), ...crashLoopOf(state, world) }),
+            ...(name === 'kube-apiserver' && {
+              ...getNeverServesFields(state, world),
+              ...getCrashLoopFields(state, world),
+            }),
           },
         ],
         hostIP: state.node.address,
@@ -160,5 +167,5 @@ export function servesKubernetes(state: NodeState, world: World): boolean {
   if (apiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;
   const { reachability, booting, rebooting, goingDown } = state;
   if (reachability !== 'answers' || booting || rebooting || goingDown !== null) return false;
-  return (now - restartOf(state, 'kube-apiserver').at) / scenario.pace >= restartTakes.done;
+  return (now - findLastPodRestart(state, 'kube-apiserver').at) / scenario.pace >= restartTakes.done;
 }

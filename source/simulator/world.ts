@@ -1,13 +1,13 @@
 import { type Action, isPull, type Membership, type Period, type Stretch } from './actions.ts';
 import { clusterAt } from './bare/cluster.ts';
-import { configuredWith, standingsOf } from './configurations.ts';
+import { configuredWith, listConfigurationStates } from './configurations.ts';
 import { etcdState, restoredAt, unhealthyTimes } from './etcd-members.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { holds, type Reachability, reachability } from './faults.ts';
 import { installed } from './installed.ts';
 import { restartDelaysMs, restarts, type ServiceRestart } from './life.ts';
 import { periods, stretches } from './periods.ts';
-import { releasesOf } from './releases.ts';
+import { getMachineReleases } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { serviceCourses } from './service-actions.ts';
 import type { Change, NodeState, ObservedRestart, ServiceTransition, World } from './world-state.ts';
@@ -56,7 +56,7 @@ function isDisturbed(history: readonly Period[], { at, address }: ServiceRestart
 const farBehind = 48_213;
 
 /** If `waits` is set, adds an extension whose service waits for a driver from a missing extension. */
-function extensionsOf({ extensions }: SimulatedNode, waits: boolean): SimulatedNode['extensions'] {
+function getNodeExtensions({ extensions }: SimulatedNode, waits: boolean): SimulatedNode['extensions'] {
   if (!waits) return extensions;
   const toolkit = {
     name: 'nvidia-container-toolkit-production',
@@ -90,19 +90,20 @@ interface Past extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | '
   readonly actions: readonly Action[];
 }
 
-const endOf = (stretch: Stretch | null): number | null => (stretch && Number.isFinite(stretch.to) ? stretch.to : null);
+const getIntervalEnd = (stretch: Stretch | null): number | null =>
+  stretch && Number.isFinite(stretch.to) ? stretch.to : null;
 
 function nodeState(original: SimulatedNode, past: Past): NodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
-  const releases = releasesOf(original, actions, history, past.now);
+  const releases = getMachineReleases(original, actions, history, past.now);
   const membership = history.at(-1)?.members.find((one) => one.address === address) ?? null;
   const now = (name: FaultName) => holds(faults, name, address);
   const installedNode = { ...original, ...releases.running, etcdMemberId: membership?.id ?? null };
-  const declared = { ...installedNode, extensions: extensionsOf(installedNode, now('extension-waits')) };
+  const declared = { ...installedNode, extensions: getNodeExtensions(installedNode, now('extension-waits')) };
   const boots = stretches(history, 'booting', address);
   const boot = boots.at(-1) ?? null;
-  const all = standingsOf(
+  const all = listConfigurationStates(
     address,
     actions,
     boots.map(({ from }) => from),
@@ -116,7 +117,7 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
   const withoutCluster = missingPart(scenario, past.now);
   const restart = kubeletFailed ? null : lastRestart(past, address, bootedAt);
   const etcdUnhealthy = unhealthySince(bootedAt, past, membership);
-  const bootFinishedAt = endOf(boot);
+  const bootFinishedAt = getIntervalEnd(boot);
   const podsAt = podsReadyAt({ node, life: scenario.life }, scenario, bootFinishedAt) ?? bootedAt;
   return {
     node,

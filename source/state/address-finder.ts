@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
-import { memberIdOf } from '../domain/etcd.ts';
+import { findEtcdMemberId } from '../domain/etcd.ts';
 import type { Lists } from '../domain/kubernetes-nodes.ts';
 import { lastValue } from '../domain/loaded.ts';
-import { identityOf } from '../domain/machine.ts';
+import { getNodeIdentity } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { addressBook, type OtherAddresses } from '../domain/other-addresses.ts';
 import type { Channel } from './channel.ts';
@@ -44,7 +44,7 @@ const listsMs = 30_000;
 /** This is the interval between searches for a node that something is waiting for. */
 const seekMs = 30_000;
 
-export const listsOf = ({ members, etcdMembers, kubernetesNodes }: ClusterState): Lists => ({
+export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): Lists => ({
   members: lastValue(members),
   etcdMembers: lastValue(etcdMembers),
   kubernetes: lastValue(kubernetesNodes),
@@ -97,12 +97,12 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
 
   function readBook(): ReturnType<typeof addressBook> {
     const state = store.getState();
-    return addressBook(selectNodes(state.nodes), listsOf(state));
+    return addressBook(selectNodes(state.nodes), selectMemberLists(state));
   }
 
   async function isThere(node: NodeRecord, address: string): Promise<boolean> {
-    const identity = identityOf(node);
-    const wanted = identity ?? memberIdOf(node, listsOf(store.getState()).etcdMembers);
+    const identity = getNodeIdentity(node);
+    const wanted = identity ?? findEtcdMemberId(node, selectMemberLists(store.getState()).etcdMembers);
     if (wanted === null) return false;
     const fact = identity === null ? 'etcdMemberId' : 'identity';
     const { values } = await channel.readFact(fact, [address], { timeoutMs });
@@ -157,10 +157,10 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
       void once(address, () => searchLost(address));
     },
     review() {
-      const otherAddressesOf = readBook();
+      const getOtherAddresses = readBook();
       for (const node of selectNodes(store.getState().nodes)) {
         if (node.contact.state !== 'answering') continue;
-        const better = betterAddresses(node, otherAddressesOf(node));
+        const better = betterAddresses(node, getOtherAddresses(node));
         const fresh = better.filter((address) => !tried.has(`${node.address} ${address}`));
         if (fresh.length > 0) void once(node.address, () => search(node.address, fresh));
       }

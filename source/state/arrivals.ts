@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { lastValue } from '../domain/loaded.ts';
-import { type FactName, hostnameOf, type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { type FactName, getHostname, type NodeRecord, roleOfNode } from '../domain/node.ts';
 import type { ListReader } from './lists.ts';
 import type { FactReader, Opening } from './opening.ts';
 import { pause } from './pause.ts';
@@ -157,7 +157,7 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
     const shown = shownFirst.map((fact) =>
       read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
     );
-    const names = read('hostname', without(addresses, hostnameOf));
+    const names = read('hostname', without(addresses, getHostname));
     const members = opened.members ? null : readList('members');
     void Promise.all([members, readList('clusterName')]).then(afterLists);
     await roles;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { type AuditLine, changesIn, machineFinder, type PastChange, type WhichCluster } from '../domain/history.ts';
 import { lastValue } from '../domain/loaded.ts';
-import { identityOf } from '../domain/machine.ts';
+import { getNodeIdentity } from '../domain/machine.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-words.ts';
@@ -133,7 +133,7 @@ export function withIds({ note }: Audit, clusterKey: string | null, stateNow: ()
     note(entry) {
       const state = stateNow();
       const node = entry.node === null ? undefined : machineFinder(selectNodes(state.nodes))(entry.node);
-      const ids = { clusterKey: clusterKey ?? undefined, machine: (node && identityOf(node)) ?? undefined };
+      const ids = { clusterKey: clusterKey ?? undefined, machine: (node && getNodeIdentity(node)) ?? undefined };
       note({ ...entry, ...ids, ...removedMember(entry.what, state) });
     },
   };

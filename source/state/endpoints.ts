@@ -1,4 +1,4 @@
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 
 /**
  * Chooses the endpoint for the next call, and moves on to the next one when it fails. Until an endpoint has responded,
@@ -35,7 +35,7 @@ const maxBackoffMs = 3_600_000;
 /** The first requests have been answered within this time. */
 const startMs = 1500;
 
-function firstOf(endpoints: readonly string[]): string {
+function getFirstEndpoint(endpoints: readonly string[]): string {
   const [first] = endpoints;
   if (first === undefined) throw new Error('no endpoints');
   return first;
@@ -43,7 +43,7 @@ function firstOf(endpoints: readonly string[]): string {
 
 export function createEndpoints(configured: readonly string[]): Endpoints {
   let all = configured;
-  let preferred = firstOf(all);
+  let preferred = getFirstEndpoint(all);
   const distrusted = new Map<string, { readonly since: number; readonly ms: number }>();
   const lastResponseAt = new Map<string, number>();
   let current: string | null = null;
@@ -55,7 +55,8 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
   };
 
   /** Finds the endpoint that is this node, even if its address is written differently. */
-  const ownEndpoint = (node: string): string | undefined => all.find((endpoint) => hostOf(endpoint) === hostOf(node));
+  const ownEndpoint = (node: string): string | undefined =>
+    all.find((endpoint) => toCanonicalHost(endpoint) === toCanonicalHost(node));
 
   function isTrusted(endpoint: string): boolean {
     const { since, ms } = distrusted.get(endpoint) ?? { since: 0, ms: 0 };
@@ -104,7 +105,7 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
     replace(endpoints) {
       all = endpoints;
       distrusted.clear();
-      preferred = firstOf(endpoints);
+      preferred = getFirstEndpoint(endpoints);
       if (current !== null && !endpoints.includes(current)) current = null;
     },
   };

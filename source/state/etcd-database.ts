@@ -54,7 +54,7 @@ function metaIn(page: Buffer, isThorough: boolean): Meta | null {
 }
 
 /** Uses the newer meta page, as bbolt does, unless a power cut has corrupted it. */
-async function metaOf(handle: FileHandle, isThorough: boolean): Promise<Meta | null> {
+async function readMetaPage(handle: FileHandle, isThorough: boolean): Promise<Meta | null> {
   const first = metaIn(await read(handle, 0, metaBytes), isThorough);
   const second = metaIn(await read(handle, first?.pageBytes ?? 4096, metaBytes), isThorough);
   return first && second && second.transaction > first.transaction ? second : (first ?? second);
@@ -78,19 +78,19 @@ async function pageAt(database: Database, id: number): Promise<Buffer> {
 
 const isBranch = (page: Buffer): boolean => page.readUInt16LE(8) === flags.branch;
 
-const offsetsOf = (page: Buffer): readonly number[] =>
+const listElementOffsets = (page: Buffer): readonly number[] =>
   Array.from({ length: page.readUInt16LE(10) }, (_, index) => headerBytes + index * elementBytes);
 
-const childrenOf = (branch: Buffer): readonly number[] =>
-  offsetsOf(branch).map((at) => Number(branch.readBigUInt64LE(at + 8)));
+const listChildPageIds = (branch: Buffer): readonly number[] =>
+  listElementOffsets(branch).map((at) => Number(branch.readBigUInt64LE(at + 8)));
 
 interface Element {
   readonly key: Buffer;
   readonly value: Buffer;
 }
 
-const elementsOf = (leaf: Buffer): readonly Element[] =>
-  offsetsOf(leaf).map((at) => {
+const parseLeafElements = (leaf: Buffer): readonly Element[] =>
+  listElementOffsets(leaf).map((at) => {
     const start = at + leaf.readUInt32LE(at + 4);
     const end = start + leaf.readUInt32LE(at + 8);
     return { key: leaf.subarray(start, end), value: leaf.subarray(end, end + leaf.readUInt32LE(at + 12)) };
@@ -100,34 +100,34 @@ const elementsOf = (leaf: Buffer): readonly Element[] =>
 async function lastLeaf(database: Database, id: number, level = 0): Promise<Buffer> {
   const page = await pageAt(database, id);
   if (!isBranch(page)) return page;
-  const last = childrenOf(page).at(-1);
+  const last = listChildPageIds(page).at(-1);
   if (last === undefined || level > maxTreeDepth) throw new Damaged();
   return lastLeaf(database, last, level + 1);
 }
 
 /** etcd has about a dozen buckets, which all fit in one page. */
-const bucketsOf = async (database: Database): Promise<readonly Element[]> =>
-  elementsOf(await lastLeaf(database, database.root));
+const readBuckets = async (database: Database): Promise<readonly Element[]> =>
+  parseLeafElements(await lastLeaf(database, database.root));
 
 /** Returns 0 for a small inline bucket, whose only page follows its header. */
-const rootOf = ({ value }: Element): number => Number(value.readBigUInt64LE(0));
+const getBucketRootPageId = ({ value }: Element): number => Number(value.readBigUInt64LE(0));
 
 /** The key of the newest change starts with its revision. Returns null if nothing was ever written. */
 async function newestRevision(database: Database): Promise<number | null> {
-  const changes = (await bucketsOf(database)).find(({ key }) => key.toString('latin1') === 'key');
+  const changes = (await readBuckets(database)).find(({ key }) => key.toString('latin1') === 'key');
   if (!changes) throw new Damaged();
-  const root = rootOf(changes);
+  const root = getBucketRootPageId(changes);
   const leaf = root === 0 ? changes.value.subarray(bucketBytes) : await lastLeaf(database, root);
-  const newest = elementsOf(leaf).at(-1);
+  const newest = parseLeafElements(leaf).at(-1);
   return newest ? Number(newest.key.readBigUInt64BE(0)) : null;
 }
 
 /** Visits the header of every page that is in use. */
 async function checkPages(database: Database): Promise<void> {
-  const ids = new Set((await bucketsOf(database)).map(rootOf).filter((id) => id !== 0));
+  const ids = new Set((await readBuckets(database)).map(getBucketRootPageId).filter((id) => id !== 0));
   for (const id of ids) {
     if (!isBranch(await headerAt(database, id))) continue;
-    for (const child of childrenOf(await pageAt(database, id))) ids.add(child);
+    for (const child of listChildPageIds(await pageAt(database, id))) ids.add(child);
   }
 }
 
@@ -146,7 +146,7 @@ export async function inspectDatabase(file: string, isThorough: boolean): Promis
   const handle = await open(file, 'r');
   try {
     const { size } = await handle.stat();
-    const meta = await metaOf(handle, isThorough);
+    const meta = await readMetaPage(handle, isThorough);
     if (meta === null) {
       if (!hasMagic(await read(handle, 0, metaBytes))) return { kind: 'other' };
       return size < metaBytes ? { kind: 'truncated', expectedBytes: null } : { kind: 'damaged' };
@@ -167,7 +167,7 @@ export async function inspectDatabase(file: string, isThorough: boolean): Promis
 }
 
 /** Returns null if the revision cannot be read, for example because the file is encrypted. */
-export async function revisionOf(file: string): Promise<number | null> {
+export async function readSnapshotRevision(file: string): Promise<number | null> {
   const state = await inspectDatabase(file, false).catch(() => null);
   return state?.kind === 'complete' ? state.revision : null;
 }

@@ -1,4 +1,4 @@
-import { bootMarkerOf } from '../domain/node.ts';
+import { getBootMarker } from '../domain/node.ts';
 import { createLineSplitter } from '../talosctl/lines.ts';
 import { createEventReader, type NodeEvent } from '../talosctl/parse/events.ts';
 import type { StreamEnd } from '../talosctl/runner.ts';
@@ -99,7 +99,7 @@ function answeringNodes({ nodes: { ids, byId } }: ClusterState): readonly string
 /** Removes nodes from `heard` that the stream no longer covers. */
 function forgetUnheard({ heard }: Open, state: ClusterState): void {
   for (const [node, marker] of heard) {
-    const now = bootMarkerOf(state.nodes.byId[node]);
+    const now = getBootMarker(state.nodes.byId[node]);
     const hasBooted = marker !== null && now !== null && marker !== now;
     if (hasBooted || state.nodes.byId[node]?.contact.state === 'failing') heard.delete(node);
   }
@@ -160,7 +160,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     const gap = Math.ceil((startedAt - heardUntil) / 1000) + overlapSeconds;
     const state = store.getState();
     const { endpoint, refreshed } = state;
-    const heard = new Map(nodes.map((node) => [node, bootMarkerOf(state.nodes.byId[node])]));
+    const heard = new Map(nodes.map((node) => [node, getBootMarker(state.nodes.byId[node])]));
     const abort = new AbortController();
     const mine: Open = { heard, endpoint, refreshed, abort, startedAt, hasLines: false, isStale: false };
     open = mine;

@@ -48,14 +48,14 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
   let reading = false;
   let stopped = false;
 
-  function leftOf(node: string, now: number): number {
+  function getRemainingReads(node: string, now: number): number {
     const { readAt, left } = allowances.get(node) ?? { readAt: now, left: readingsInARow };
     return Math.min(readingsInARow, left + (now - readAt) / refillMs);
   }
 
   /** Returns the time at which to read a node whose event has just arrived. */
   function dueAt(node: string, now: number): number {
-    const left = leftOf(node, now);
+    const left = getRemainingReads(node, now);
     const readAt = allowances.get(node)?.readAt ?? Number.NEGATIVE_INFINITY;
     const allowedAt = left >= 1 ? readAt + restMs : now + (1 - left) * refillMs;
     return Math.max(now + firstMs, allowedAt);
@@ -67,7 +67,7 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
     for (const [node, { facts, dueAt: at }] of waiting) {
       if (at > now) continue;
       waiting.delete(node);
-      allowances.set(node, { readAt: now, left: leftOf(node, now) - 1 });
+      allowances.set(node, { readAt: now, left: getRemainingReads(node, now) - 1 });
       for (const fact of facts) due.set(fact, [...(due.get(fact) ?? []), node]);
     }
     return due;

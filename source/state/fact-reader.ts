@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
-import { etcdServiceOf, isEtcdOff } from '../domain/bootstrap.ts';
+import { getEtcdService, isEtcdOff } from '../domain/bootstrap.ts';
 import { type FactName, type FactValues, hasBooted, type NodeRecord, roleOfNode } from '../domain/node.ts';
-import { fanOf } from '../talosctl/client.ts';
+import { getFactFanOutMode } from '../talosctl/client.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import { inGroups, maxNodesPerCall, planBatches } from './batches.ts';
 import { type Channel, dialledMs } from './channel.ts';
@@ -50,10 +50,10 @@ function isInScope(node: NodeRecord, fact: FactName): boolean {
 
 /** `etcd status` waits forever for a frozen or stopped member, and meanwhile prints nothing about the others. */
 const hangsAtEtcd = (node: NodeRecord, fact: FactName): boolean =>
-  fact === 'etcdStatus' && (isEtcdOff(node) || etcdServiceOf(node)?.health === 'Fail');
+  fact === 'etcdStatus' && (isEtcdOff(node) || getEtcdService(node)?.health === 'Fail');
 
 /** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
-const timeLimitOf = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
+const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
   nodes.some((node) => hangsAtEtcd(node, fact)) ? Math.min(dialledMs, 2 * slowMs) : dialledMs;
 
 export function createFactReader(options: FactReaderOptions): FactReader {
@@ -98,13 +98,13 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */
   async function readBatch<K extends FactName>(fact: K, batch: readonly string[]): Promise<Outcome> {
     const abort = new AbortController();
-    const kind = `${fanOf(fact) === 'sequential' ? 'get ' : ''}${fact}`;
+    const kind = `${getFactFanOutMode(fact) === 'sequential' ? 'get ' : ''}${fact}`;
     const startedAt = Date.now();
     const slowMs = pace.slowBatch(kind, batch.length);
     const watch = setTimeout(async () => {
       if (await rollCall.doubt(batch, startedAt)) abort.abort();
     }, slowMs);
-    const timeoutMs = timeLimitOf(inScope(fact, batch), fact, slowMs);
+    const timeoutMs = getBatchTimeoutMs(inScope(fact, batch), fact, slowMs);
     const reading = await channel.readFact(fact, batch, { signal: abort.signal, timeoutMs });
     clearTimeout(watch);
     const isWhole = reading.values.size === batch.length;
@@ -146,7 +146,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
         address: node.address,
         slow: contacts.isSlow(node.address) || isStuck(fact, node.address) || hangsAtEtcd(node, fact),
       })),
-      fanOf(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
+      getFactFanOutMode(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
     );
     limit.concurrency = pace.callsAtOnce(batchesAtOnce);
     const outcomes = await Promise.all(batches.map((batch) => limit(() => readBatch(fact, batch))));

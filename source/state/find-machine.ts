@@ -1,14 +1,14 @@
 import * as z from 'zod';
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import { lastValue } from '../domain/loaded.ts';
-import { explainMachineMismatch, identityOf, type Machine } from '../domain/machine.ts';
+import { explainMachineMismatch, getNodeIdentity, type Machine } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { addressBook, keptAddresses } from '../domain/other-addresses.ts';
 import { endpointsInstead } from '../domain/own-endpoint.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { Client } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
-import { listsOf } from './address-finder.ts';
+import { selectMemberLists } from './address-finder.ts';
 import type { Feed } from './feed.ts';
 import { selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
@@ -89,11 +89,11 @@ async function readKept(
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
   const platform = (version && lastValue(version)?.platform) ?? null;
-  const kept = keptAddresses(hostOf(node), listed, [], platform);
+  const kept = keptAddresses(toCanonicalHost(node), listed, [], platform);
   if (kept.length > 0) return kept;
   const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
   const ofKubelet = (nodeIps ?? []).flatMap(({ spec }) => kubeletAddresses.safeParse(spec).data?.addresses ?? []);
-  return keptAddresses(hostOf(node), listed, ofKubelet, platform);
+  return keptAddresses(toCanonicalHost(node), listed, ofKubelet, platform);
 }
 
 type Aim = { readonly target: Target; readonly identity: string };
@@ -114,7 +114,7 @@ async function steadyTarget(
   const kept = await readKept(options, target, isShared, signal);
   if ('problem' in kept) return kept;
   for (const node of kept) {
-    if (node === hostOf(target.node)) {
+    if (node === toCanonicalHost(target.node)) {
       if (isShared) continue;
       return { target, identity: verified.identity };
     }
@@ -140,20 +140,20 @@ export async function aimCommand<Command extends Target>(
   signal: AbortSignal,
 ): Promise<{ readonly command: Command; readonly identity: string } | Problem> {
   const state = options.cluster.getState();
-  const [nodes, lists] = [selectNodes(state.nodes), listsOf(state)];
-  const addressesOf = addressBook(nodes, lists);
+  const [nodes, lists] = [selectNodes(state.nodes), selectMemberLists(state)];
+  const getAddresses = addressBook(nodes, lists);
   const isMeant = (row: NodeRecord): boolean =>
-    meant.identity === null || identityOf(row) === null || identityOf(row) === meant.identity;
-  const row = nodes.find((one) => hostOf(one.address) === hostOf(command.node) && isMeant(one));
-  const own = row ? addressesOf(row).own : command.node;
+    meant.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === meant.identity;
+  const row = nodes.find((one) => toCanonicalHost(one.address) === toCanonicalHost(command.node) && isMeant(one));
+  const own = row ? getAddresses(row).own : command.node;
   const node = own ?? command.node;
-  const others = endpointsInstead(command.endpoint, node, { nodes, lists, addressesOf });
+  const others = endpointsInstead(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });
   const endpoint = (await firstReaching(options, others, node, signal)) ?? command.endpoint;
   const aim = await steadyTarget(options, { endpoint, node }, own === null, meant, signal);
   if (!('problem' in aim)) return { command: { ...command, ...aim.target }, identity: aim.identity };
   if (node === command.node) return aim;
   // Falls back to the address that the user knows, which may lead to another machine by now.
-  const isShared = row !== undefined && addressesOf(row).isVirtual;
+  const isShared = row !== undefined && getAddresses(row).isVirtual;
   const there = await steadyTarget(options, command, isShared, meant, signal);
   return 'problem' in there ? there : { command: { ...command, ...there.target }, identity: there.identity };
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes.ts';
 import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
@@ -31,10 +31,10 @@ export function liveCluster(cluster: ClusterState): ExaminedCluster {
   const objects = new Map(
     (lastValue(cluster.kubernetesNodes) ?? [])
       .toReversed()
-      .flatMap((one) => one.addresses.map((address) => [hostOf(address), one] as const)),
+      .flatMap((one) => one.addresses.map((address) => [toCanonicalHost(address), one] as const)),
   );
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
-    const object = objects.get(hostOf(node.address));
+    const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
     return { node, now: cluster.clock, getDetail: () => loading, member, etcd, ...(object && { object }) };
   });
@@ -73,15 +73,15 @@ export function selectLiveProblems(state: ClusterState): readonly CauseWithEffec
   return problems;
 }
 
-const placeOf = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
+const getFindingKey = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 
 const liveList = (state: ClusterState): readonly DoctorFinding[] =>
   selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
 
 /** Returns the problems that the live view cannot detect by itself. */
 export function beyondLiveView(state: ClusterState, problems: readonly DoctorFinding[]): readonly DoctorFinding[] {
-  const live = new Set(liveList(state).map(placeOf));
-  return problems.filter((one) => !live.has(placeOf(one)));
+  const live = new Set(liveList(state).map(getFindingKey));
+  return problems.filter((one) => !live.has(getFindingKey(one)));
 }
 
 /** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */

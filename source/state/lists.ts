@@ -33,7 +33,7 @@ function candidates(nodes: readonly NodeRecord[], name: ListName): readonly stri
  * Groups are tried in turn. Without quorum each etcd member takes 3 s to reject the request, so all but the first are
  * read together. They must be tried, because the first may just be cut off from the leader.
  */
-const groupsOf = (order: readonly string[], name: ListName): readonly (readonly string[])[] =>
+const groupListSources = (order: readonly string[], name: ListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
 
 export function createListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ListReader {
@@ -57,7 +57,7 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
     const order = sources.includes(last) ? [last, ...sources.filter((node) => node !== last)] : sources;
     let failure: NodeFailure | undefined;
     // If a node is broken, the next one is tried.
-    for (const group of groupsOf(order, name)) {
+    for (const group of groupListSources(order, name)) {
       const responses = await Promise.all(group.map(async (node) => ({ node, ...(await readFromNode(node, read)) })));
       const good = responses.find(({ value }) => value !== undefined);
       if (good?.value !== undefined) {

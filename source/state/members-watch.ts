@@ -94,7 +94,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
 }
 
 /** Summarises a node's etcd member and reachability for change detection. Returns null before the first read. */
-function signOf({ contact, facts: { etcdStatus } }: NodeRecord): string | null {
+function getEtcdStatusSignature({ contact, facts: { etcdStatus } }: NodeRecord): string | null {
   if (etcdStatus.status === 'loading') return null;
   const isAway = contact.state === 'failing';
   if (etcdStatus.status !== 'ok') return `silent ${isAway}`;
@@ -119,8 +119,8 @@ export function watchEtcdList(store: ClusterStore, readList: () => void): () => 
     const hasChanged = nodes.ids.some((id) => {
       const [old, now] = [before.byId[id], nodes.byId[id]];
       if (!old || !now || old === now) return false;
-      const sign = signOf(old);
-      return sign !== null && sign !== signOf(now);
+      const sign = getEtcdStatusSignature(old);
+      return sign !== null && sign !== getEtcdStatusSignature(now);
     });
     if (hasChanged) readList();
   });

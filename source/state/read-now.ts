@@ -1,6 +1,6 @@
 import { isEtcdOff } from '../domain/bootstrap.ts';
 import { freshStatus } from '../domain/etcd.ts';
-import { planesOf } from '../domain/etcd-members.ts';
+import { groupControlPlanes } from '../domain/etcd-members.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type FactName, isSilent, type NodeRecord, roleOfNode } from '../domain/node.ts';
 import type { ContactKeeper } from './contact-keeper.ts';
@@ -64,7 +64,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
   async function readEtcdList(statuses: Promise<unknown>): Promise<void> {
     const all = (): readonly NodeRecord[] => selectNodes(store.getState().nodes);
     if (all().some(mayBlock)) await statuses;
-    const { responding } = planesOf(all());
+    const { responding } = groupControlPlanes(all());
     // Without a leader, no member lists the others.
     const isLeaderless = responding.every((node) => isEtcdOff(node) || freshStatus(node)?.leaderId === null);
     if (isLeaderless && responding.some(isEtcdOff)) {

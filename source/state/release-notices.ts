@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeRecord } from '../domain/node.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../domain/node-facts.ts';
+import { getKubernetesVersion, getTalosVersion } from '../domain/node-facts.ts';
 import { clusterBehind } from '../domain/releases/behind.ts';
-import { type ReleaseNotice, releaseNoticeOf } from '../domain/releases/notices.ts';
+import { buildReleaseNotice, type ReleaseNotice } from '../domain/releases/notices.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectKubernetesVersions, selectTalosVersions } from './selectors.ts';
 
-function noticesOf(
+function buildNotices(
   { releases, clock, muted = [] }: ClusterState,
   running: Parameters<typeof clusterBehind>[0],
 ): readonly ReleaseNotice[] {
-  return releases ? clusterBehind(running, releases, clock).map((one) => releaseNoticeOf(one, muted)) : [];
+  return releases ? clusterBehind(running, releases, clock).map((one) => buildReleaseNotice(one, muted)) : [];
 }
 
 let last: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;
@@ -23,9 +23,9 @@ export function selectReleaseNotices(state: ClusterState): readonly ReleaseNotic
   };
   // The result is cached because the header calls this on every change, and the release list is long.
   const from = [running, state.releases, state.clock, state.muted];
-  if (!last || !isDeepStrictEqual(last.from, from)) last = { from, notices: noticesOf(state, running) };
+  if (!last || !isDeepStrictEqual(last.from, from)) last = { from, notices: buildNotices(state, running) };
   return last.notices;
 }
 
 export const nodeReleaseNotices = (state: ClusterState, node: NodeRecord): readonly ReleaseNotice[] =>
-  noticesOf(state, { talos: [talosVersionOf(node)], kubernetes: [kubernetesVersionOf(node)] });
+  buildNotices(state, { talos: [getTalosVersion(node)], kubernetes: [getKubernetesVersion(node)] });

@@ -1,4 +1,4 @@
-import { bootMarkerOf, type NodeSource, newNode } from '../domain/node.ts';
+import { getBootMarker, type NodeSource, newNode } from '../domain/node.ts';
 import type { ClusterState, Start } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -36,8 +36,8 @@ interface Sign {
   readonly boot: string | null;
 }
 
-function signOf({ endpoint, nodes, refreshed }: ClusterState, address: string): Sign {
-  return { way: `${endpoint} ${refreshed}`, boot: bootMarkerOf(nodes.byId[address]) };
+function getConnectionSnapshot({ endpoint, nodes, refreshed }: ClusterState, address: string): Sign {
+  return { way: `${endpoint} ${refreshed}`, boot: getBootMarker(nodes.byId[address]) };
 }
 
 /** A boot marker that only just became known does not count as a reboot. */
@@ -49,14 +49,14 @@ const isSame = (before: Sign, now: Sign): boolean =>
  * node is unreachable, because no stream could start. Returns a function that unsubscribes.
  */
 export function onRenewal(store: ClusterStore, address: string, callback: () => void): () => void {
-  let sign = signOf(store.getState(), address);
+  let sign = getConnectionSnapshot(store.getState(), address);
   return store.subscribe((state) => {
     if (state.endpoint === null) return;
     if (state.nodes.byId[address]?.contact.state === 'failing') {
       sign = { ...sign, way: 'away' };
       return;
     }
-    const now = signOf(state, address);
+    const now = getConnectionSnapshot(state, address);
     const isOther = !isSame(sign, now);
     sign = { ...now, boot: now.boot ?? sign.boot };
     if (isOther) callback();

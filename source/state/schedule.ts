@@ -67,7 +67,7 @@ export function createSchedule(tasks: readonly Task[], random: () => number): Sc
     return Math.min(standardSpacingMs, 0.95 / rate);
   }
 
-  function intervalOf({ task, slowdown }: Running): number {
+  function getIntervalMs({ task, slowdown }: Running): number {
     const interval = task.intervalMs();
     if (slowdown === 1) return interval;
     const longer = Math.min(interval * slowdown, Math.max(interval, maxBackoffIntervalMs));
@@ -81,12 +81,12 @@ export function createSchedule(tasks: readonly Task[], random: () => number): Sc
     }
     one.reading = true;
     lastBegin = performance.now();
-    one.dueAt = lastBegin + intervalOf(one);
+    one.dueAt = lastBegin + getIntervalMs(one);
     const good = await one.task.read().catch(() => false);
     one.reading = false;
     const wasGood = one.slowdown === 1;
     one.slowdown = good ? 1 : Math.min(64, one.slowdown * 2);
-    if (!good || !wasGood) one.dueAt = performance.now() + intervalOf(one);
+    if (!good || !wasGood) one.dueAt = performance.now() + getIntervalMs(one);
     if (stopped) return;
     if (one.again) {
       one.again = false;

@@ -8,7 +8,7 @@ import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
-import { errorOf, type Loaded, lastValue, loading, withError } from '../domain/loaded.ts';
+import { getLoadError, type Loaded, lastValue, loading, withError } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
 import type { Remains, Removal } from '../domain/recovery/replacement.ts';
@@ -39,7 +39,7 @@ export const selectNodes = memoize((nodes: ClusterState['nodes']): readonly Node
   nodes.ids.flatMap((id) => nodes.byId[id] ?? []),
 );
 
-const namesOf = memoizeSteady(
+const selectNamesByAddress = memoizeSteady(
   (nodes: ClusterState['nodes']): Readonly<Record<string, string>> =>
     Object.fromEntries(selectNodes(nodes).map((node) => [node.address, nodeName(node)])),
 );
@@ -50,21 +50,21 @@ const createNameLookup = memoize((names: Readonly<Record<string, string>>) => (a
 
 /** The lookup falls back to the address for an unknown node. It keeps its identity until a name changes. */
 export function selectNodeNames({ nodes }: ClusterState): (address: string) => string {
-  return createNameLookup(namesOf(nodes));
+  return createNameLookup(selectNamesByAddress(nodes));
 }
 
 export const selectVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
 /** The result depends on two parts of the state, so it is memoised on both. */
-const etcdOf = memoize((nodes: ClusterState['nodes']) =>
+const memoizedEtcdSummary = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcdMembers: ClusterState['etcdMembers']) => summarizeEtcd(selectNodes(nodes), etcdMembers)),
 );
 
 export const selectEtcd: (state: ClusterState) => EtcdSummary = memoizeSteady((state) =>
-  etcdOf(state.nodes)(state.etcdMembers),
+  memoizedEtcdSummary(state.nodes)(state.etcdMembers),
 );
 
-const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
+const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcd: EtcdSummary) =>
     assessCluster(
       selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectVerdict(node) })),
@@ -78,13 +78,13 @@ const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers
 
 /** Storage is read only after the Node objects are listed, so it inherits their error, unless access was denied. */
 export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
-  const error = errorOf(kubernetesNodes);
+  const error = getLoadError(kubernetesNodes);
   return storage ?? (error && error.kind !== 'permission' ? withError(loading, error, 0) : loading);
 }
 
 /** Assesses the machines, etcd and the API servers. findings.ts adds the other problems. */
 export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
-  const verdict = clusterVerdictOf(state.nodes)(selectEtcd(state));
+  const verdict = memoizedClusterVerdict(state.nodes)(selectEtcd(state));
   return state.isCheckingApi && verdict.health === 'healthy' ? stillChecking : verdict;
 }
 
@@ -147,7 +147,7 @@ export function remainsIn(state: ClusterState, knownNode: NodeRecord, plan: (req
     member: selectMembers(state).find(({ address }) => address === knownNode.address) ?? null,
     listed: etcdMembers.status === 'ok' ? etcdMembers.value.map(({ id }) => id) : null,
     objects: kubernetesNodes,
-    blockersOf: (request) => plan(request).steps.flatMap(({ blocked }) => blocked),
+    findBlockers: (request) => plan(request).steps.flatMap(({ blocked }) => blocked),
   };
 }
 

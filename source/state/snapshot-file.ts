@@ -88,7 +88,7 @@ interface Digests {
   readonly isSound: boolean;
 }
 
-async function digestsOf(file: string, bytes: number, signal: AbortSignal): Promise<Digests> {
+async function computeDigests(file: string, bytes: number, signal: AbortSignal): Promise<Digests> {
   const whole = createHash('sha256');
   const database = createHash('sha256');
   const end = bytes - checksumBytes;
@@ -115,7 +115,7 @@ async function soundness(
   if (bytes % pageBytes !== checksumBytes) {
     return { problem: `the etcd snapshot ${file} is incomplete: the checksum at its end is missing` };
   }
-  const digests = await digestsOf(at, bytes, signal);
+  const digests = await computeDigests(at, bytes, signal);
   return digests.isSound
     ? digests
     : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };

@@ -1,8 +1,8 @@
 import { cpuSinceBoot } from '../domain/cpu.ts';
-import { memberIdOf } from '../domain/etcd.ts';
+import { findEtcdMemberId } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import { countServices, type Health } from '../domain/health.ts';
-import { errorOf, lastValue } from '../domain/loaded.ts';
+import { getLoadError, lastValue } from '../domain/loaded.ts';
 import { type EtcdAlarm, factNames, type NodeRecord, type NodeSource, type Role, roleOfNode } from '../domain/node.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { storageProblem } from '../domain/storage/obstacles.ts';
@@ -108,7 +108,7 @@ export interface NodeSnapshot {
 
 function etcdOfNode(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd'] {
   const etcd = selectEtcd(state);
-  const memberId = memberIdOf(node, lastValue(state.etcdMembers));
+  const memberId = findEtcdMemberId(node, lastValue(state.etcdMembers));
   const status = lastValue(node.facts.etcdStatus);
   // A worker has no etcd, whereas a control plane without member data gets an entry with unknown values.
   if (!memberId && roleOfNode(node) !== 'controlplane') return null;
@@ -118,15 +118,15 @@ function etcdOfNode(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd']
     memberId,
     leader: memberId === null || etcd.leaderId === null ? null : etcd.leaderId === memberId,
     learner: member?.learner ?? status?.learner ?? null,
-    alarms: memberId === null ? null : alarmsOf(memberId, etcd.alarms),
+    alarms: memberId === null ? null : listMemberAlarms(memberId, etcd.alarms),
   };
 }
 
-function alarmsOf(memberId: string, alarms: readonly EtcdAlarm[] | null): readonly string[] | null {
+function listMemberAlarms(memberId: string, alarms: readonly EtcdAlarm[] | null): readonly string[] | null {
   return alarms?.filter((alarm) => alarm.memberId === memberId).map(({ alarm }) => alarm) ?? null;
 }
 
-function servicesOf(node: NodeRecord): NodeSnapshot['services'] {
+function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
   const list = lastValue(node.facts.services);
   if (!list) return { up: null, total: null, list: null };
   return {
@@ -156,7 +156,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
     architecture: version?.architecture ?? null,
     schematic: extensions?.schematic ?? null,
     extensions: extensions?.list ?? null,
-    services: servicesOf(node),
+    services: buildNodeServices(node),
     etcd: etcdOfNode(node, state),
     kubernetes: {
       name: kubernetes?.name ?? null,
@@ -197,8 +197,8 @@ function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] 
 function clusterSnapshot(state: ClusterState): ClusterSnapshot {
   const etcd = selectEtcd(state);
   const list = lastValue(state.etcdMembers);
-  const addressOf = (memberId: string): string | null =>
-    selectNodes(state.nodes).find((node) => memberIdOf(node, list) === memberId)?.address ?? null;
+  const findAddress = (memberId: string): string | null =>
+    selectNodes(state.nodes).find((node) => findEtcdMemberId(node, list) === memberId)?.address ?? null;
   return {
     name: lastValue(state.clusterName),
     context: state.context,
@@ -213,10 +213,10 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
       members: etcd.memberCount,
       healthy: etcd.healthyVoters,
       learners: etcd.learners,
-      alarms: etcd.alarms?.map(({ memberId, alarm }) => ({ memberId, node: addressOf(memberId), alarm })) ?? null,
+      alarms: etcd.alarms?.map(({ memberId, alarm }) => ({ memberId, node: findAddress(memberId), alarm })) ?? null,
       quorum: etcd.quorum?.needed ?? null,
       tolerates: etcd.quorum?.tolerates ?? null,
-      leader: etcd.leaderId === null ? null : (addressOf(etcd.leaderId) ?? etcd.leaderId),
+      leader: etcd.leaderId === null ? null : (findAddress(etcd.leaderId) ?? etcd.leaderId),
     },
   };
 }
@@ -224,7 +224,7 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
 type ReportedError = JsonSnapshot['errors'][number];
 
 function nodeErrors(node: NodeRecord): ReportedError[] {
-  const errors = [node.contact.error, ...factNames.map((fact) => errorOf(node.facts[fact]))];
+  const errors = [node.contact.error, ...factNames.map((fact) => getLoadError(node.facts[fact]))];
   return errors
     .filter((error) => error !== null)
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: node.address }));
@@ -236,9 +236,14 @@ function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
 }
 
 /** `now` is in ms since the epoch, and is used for `ageMs`. */
-export function snapshotOf(state: ClusterState, now: number): JsonSnapshot {
+export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
-  const ofCluster = [state.trouble, errorOf(state.clusterName), errorOf(state.members), errorOf(state.etcdMembers)]
+  const ofCluster = [
+    state.trouble,
+    getLoadError(state.clusterName),
+    getLoadError(state.members),
+    getLoadError(state.etcdMembers),
+  ]
     .filter((error) => error !== null)
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: null }));
   return {

@@ -47,7 +47,7 @@ const ofBootstrap: readonly (readonly [RegExp, FailureKind])[] = [
 const wordless: Failure = { kind: 'other', message: 'talosctl failed without an error message', hint: null };
 
 /** Returns the failure of the call's only node, or null on success. */
-function failureOf({ exitCode, stderr, failure }: CallResult): Failure | null {
+function findActionFailure({ exitCode, stderr, failure }: CallResult): Failure | null {
   if (failure !== null) return failure;
   const { byNode, unnamed } = readErrors(stderr);
   const [named] = byNode.values();
@@ -59,8 +59,8 @@ function failureOf({ exitCode, stderr, failure }: CallResult): Failure | null {
   return { kind, message: message.replace(nodeBefore, ''), hint };
 }
 
-export function actionEndOf(response: CallResult): ActionEnd {
-  const failure = failureOf(response);
+export function toActionOutcome(response: CallResult): ActionEnd {
+  const failure = findActionFailure(response);
   if (failure === null) return { kind: 'taken' };
   const isAnswered = response.failure === null && answered.test(response.stderr);
   const isLost = lostKinds.includes(failure.kind) || response.isKilled === true;
@@ -70,7 +70,7 @@ export function actionEndOf(response: CallResult): ActionEnd {
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
   const actWithOutput: ActionClient['actWithOutput'] = async (node, command, via) => {
     const response = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
-    return { end: actionEndOf(response), printed: response.stdout };
+    return { end: toActionOutcome(response), printed: response.stdout };
   };
   return { actWithOutput, act: async (...given) => (await actWithOutput(...given)).end };
 }

@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from '../domain/address.ts';
+import { isAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, readErrors } from './failures.ts';
 import { quoteOutput } from './parse/not-understood.ts';
@@ -15,13 +15,13 @@ interface ReaderKind<T> {
  * The endpoint is to blame if nothing was read, and either it could not be reached or the handshake failed, in which
  * case no address is named. If endpoint and node are both host names, the address may be either's.
  */
-function endpointFailureOf(
+function findEndpointFailure(
   failures: readonly ClassifiedFailure[],
   endpoint: string,
   requested: readonly string[],
 ): EndpointFailure | null {
-  const host = hostOf(endpoint);
-  const nodes = new Set(requested.map(hostOf));
+  const host = toCanonicalHost(endpoint);
+  const nodes = new Set(requested.map(toCanonicalHost));
   for (const failure of failures) {
     if (!failure.connection) continue;
     const isUnnamed = failure.dialled === null;
@@ -51,7 +51,7 @@ function unanswered(
   // talosctl failed without a message, so any node may be missing.
   if (named.size === 0 && report.unnamed.length === 0) return new Set(requested);
   for (const failure of report.unnamed) {
-    const node = requested.find((name) => hostOf(name) === failure.dialled);
+    const node = requested.find((name) => toCanonicalHost(name) === failure.dialled);
     // An error without a node may affect any of them, and `get` stops if the first node is down.
     if (!node || (fan === 'sequential' && node === requested[0])) return new Set(requested);
     named.add(node);
@@ -87,7 +87,7 @@ function plain({ kind, message, hint }: Failure): Failure {
 function errorOfNode(node: string, report: ErrorReport, response: CallResult, parsed: Parsed<unknown>): NodeFailure {
   const own =
     report.byNode.get(node) ??
-    report.unnamed.find((failure) => failure.dialled !== null && failure.dialled === hostOf(node));
+    report.unnamed.find((failure) => failure.dialled !== null && failure.dialled === toCanonicalHost(node));
   if (own) return ofNode(own);
   if (response.failure) return toNodeFailure(response.failure);
   const unreadable = parsed.unreadable.get(node);
@@ -139,7 +139,7 @@ export function attribute<T>(
   const passedOn = report.byNode.size + report.unnamed.length - report.ofEndpoint.length;
   const isOfAll = report.unnamed.length > 0 || report.byNode.size === requested.length;
   const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && response.exitCode !== 0;
-  const endpointFailure = failedWhole ? endpointFailureOf(report.ofEndpoint, endpoint, requested) : null;
+  const endpointFailure = failedWhole ? findEndpointFailure(report.ofEndpoint, endpoint, requested) : null;
   const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, response, parsed)]));
   const hasRemoteError = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
   const skipped =

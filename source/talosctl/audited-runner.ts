@@ -12,7 +12,7 @@ export interface AuditedCall {
   readonly outcome: string;
 }
 
-function outcomeOf({ exitCode, failure }: CallResult): string {
+function describeOutcome({ exitCode, failure }: CallResult): string {
   if (exitCode !== null) return outcomes.exited(exitCode);
   return failure === null ? 'how it ended is not known' : failure.message;
 }
@@ -45,7 +45,7 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
     let outcome = 'refused: it must not be made';
     try {
       const response = await runner.run(call);
-      outcome = outcomeOf(response);
+      outcome = describeOutcome(response);
       return response;
     } finally {
       try {

@@ -85,7 +85,7 @@ const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
 };
 
 /** Returns how talosctl reads this fact from several nodes, which decides how many go into one call. */
-export function fanOf(fact: FactName): 'proxied' | 'sequential' {
+export function getFactFanOutMode(fact: FactName): 'proxied' | 'sequential' {
   return factReaders[fact].fan;
 }
 

@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { NodeConfiguration, NodeConfigurations } from '../domain/drift/node-drift.ts';
-import { actionEndOf } from './action-client.ts';
+import { toActionOutcome } from './action-client.ts';
 import { readDocuments } from './parse/configuration-documents.ts';
 import { unquoted } from './parse/configuration-text.ts';
 import { withPlainLines } from './parse/editable-configuration.ts';
@@ -56,7 +56,7 @@ export function readNodeConfigurations(stdout: string): readonly PrintedNodeConf
     .filter((one) => one !== null);
 }
 
-function configurationsOf(printed: readonly PrintedNodeConfiguration[]): NodeConfigurations {
+function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): NodeConfigurations {
   const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((one) => one.id === id));
   return { active, disk };
 }
@@ -73,7 +73,7 @@ const parse: Parser<NodeConfigurations> = (stdout, requested, answered) => {
   const unreadable = new Map<string, string>();
   for (const [node, list] of byNode) {
     const isWhole = node !== cutOff && answered(node) && list.every(({ documents }) => documents !== null);
-    if (isWhole) values.set(node, configurationsOf(list));
+    if (isWhole) values.set(node, splitActiveAndDisk(list));
     else unreadable.set(node, 'the machine configuration');
   }
   return { values, unreadable, unnamed, garbage };
@@ -117,7 +117,7 @@ export function createConfigurationClient({ runner, read, refusal }: Configurati
       // The diff is cut off because it contains secrets.
       const stderr = response.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
       if (needsReboot.test(stderr)) return null;
-      const end = actionEndOf({ ...response, stderr: errorsInLine(stderr) });
+      const end = toActionOutcome({ ...response, stderr: errorsInLine(stderr) });
       return end.kind === 'taken' ? null : end.failure.message;
     },
   };

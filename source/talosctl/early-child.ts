@@ -11,7 +11,7 @@ interface Early {
 
 let early: Early | null = null;
 
-const commandOf = (file: string, args: readonly string[]): string => JSON.stringify([file, ...args]);
+const toCommandKey = (file: string, args: readonly string[]): string => JSON.stringify([file, ...args]);
 
 /** Files that the child writes (snapshots, support bundles) are private to the user from the first byte. */
 export function privately<T>(start: () => T): T {
@@ -58,13 +58,13 @@ export function startEarly(file: string, args: readonly string[]): Promise<strin
   const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
   const pieces: Buffer[] = [];
   child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
-  early = { command: commandOf(file, args), child: { pid, stdout, stderr, ended }, forget: guardGroup(pid) };
+  early = { command: toCommandKey(file, args), child: { pid, stdout, stderr, ended }, forget: guardGroup(pid) };
   return ended.then(() => Buffer.concat(pieces).toString());
 }
 
 /** Returns the early child, at most once, if it was started with this command. */
 export function takeEarly(file: string, args: readonly string[]): Child | null {
-  if (early?.command !== commandOf(file, args)) return null;
+  if (early?.command !== toCommandKey(file, args)) return null;
   const { child, forget } = early;
   forget();
   early = null;

@@ -1,4 +1,4 @@
-import { hostOf } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import { talosctlLine } from '../domain/command-line.ts';
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import { talosconfigFromSecrets } from '../domain/talosconfig.ts';
@@ -258,7 +258,7 @@ export function classify(errorText: string): ClassifiedFailure {
     message: rule?.message ?? essence(text),
     hint: typeof rule?.hint === 'function' ? rule.hint() : (rule?.hint ?? null),
     connection: rule?.connection ?? false,
-    dialled: dialled === undefined ? null : hostOf(dialled),
+    dialled: dialled === undefined ? null : toCanonicalHost(dialled),
     handshake: rule?.kind !== 'certificate-expired' && /x509:|tls: |authentication handshake failed/.test(text),
     remote: /rpc error: code = /.test(text),
   };

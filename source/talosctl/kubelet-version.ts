@@ -20,11 +20,13 @@ const imagesReader = proxied(['image', 'list', '--namespace', 'system'], parseIm
 const kubeletImage = (containers: readonly Container[]): string =>
   containers.find(({ id }) => id === 'kubelet')?.image ?? '';
 
-const digestOf = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
+const extractDigest = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
 
 /** If the running `image` is unknown, all kubelet images must have one version. Talos removes unused ones. */
 function versionIn(images: readonly ImageName[], image: string): string | null {
-  const own = images.filter((one) => (image === '' ? /\/kubelet:/.test(one.name) : one.digest === digestOf(image)));
+  const own = images.filter((one) =>
+    image === '' ? /\/kubelet:/.test(one.name) : one.digest === extractDigest(image),
+  );
   const versions = new Set(own.flatMap(({ name }) => versionOfImage(name) ?? []));
   return versions.size === 1 ? ([...versions][0] ?? null) : null;
 }
@@ -44,13 +46,13 @@ async function readRunningVersion(read: Read, nodes: readonly string[], via: Via
   const running = mapReading(await read(containersReader, nodes, via), kubeletImage);
   const versions = mapReading(running, versionOfImage);
   const unnamed = [...versions.values].flatMap(([node, version]) => (version === null ? [node] : []));
-  const imageOf = (node: string): string => running.values.get(node) ?? '';
-  const wanted = unnamed.filter((node) => imageOf(node) === '' || digestOf(imageOf(node)) !== '');
+  const getImage = (node: string): string => running.values.get(node) ?? '';
+  const wanted = unnamed.filter((node) => getImage(node) === '' || extractDigest(getImage(node)) !== '');
   if (wanted.length === 0) return versions;
   const images = await read(imagesReader, wanted, via);
   return merge(
     versions,
-    mapReading(images, (names, node) => versionIn(names, imageOf(node))),
+    mapReading(images, (names, node) => versionIn(names, getImage(node))),
   );
 }
 

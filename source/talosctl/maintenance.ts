@@ -6,7 +6,7 @@ import { extensionsIn, schematicText } from '../domain/deploy/extensions.ts';
 import { type BareMachine, type BootedImage, guessArchitecture, type UnreadPart } from '../domain/deploy/machine.ts';
 import { viewDisks } from '../domain/disks.ts';
 import type { WithoutCredentials } from '../domain/machine.ts';
-import { type ActionEnd, actionEndOf } from './action-client.ts';
+import { type ActionEnd, toActionOutcome } from './action-client.ts';
 import type { RunProgram } from './child.ts';
 import type { Program } from './commands.ts';
 import { classify, isOtherService } from './failures.ts';
@@ -35,7 +35,7 @@ export interface MaintenanceClient {
 }
 
 /** Infers the machine's state from how a command with `--insecure` ended. */
-function standOf({ failure, exitCode, stderr }: CallResult): WithoutCredentials {
+function classifyInsecureResponse({ failure, exitCode, stderr }: CallResult): WithoutCredentials {
   if (failure !== null) return 'silent';
   if (exitCode === 0) return 'answers';
   // A configured machine hangs up on a client without a certificate, often before the reason is read.
@@ -58,7 +58,7 @@ const noImage: Image = { schematic: null, contents: null, factory: null, extensi
 const readImage: ResourceReader<Image> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
   const empty = schematicText([]);
-  const contents = reported ?? (resources.isSchematicOf(schematic, empty) ? empty : null);
+  const contents = reported ?? (resources.isMatchingSchematic(schematic, empty) ? empty : null);
   return {
     schematic,
     contents,
@@ -87,7 +87,7 @@ function partIn<T>(
   { parse }: Reader<T>,
   address: string,
 ): { readonly value: T | null } | { readonly problem: string } {
-  const end = actionEndOf(response);
+  const end = toActionOutcome(response);
   if (end.kind !== 'taken') {
     const { kind, message } = end.failure;
     return kind === 'unimplemented' || kind === 'permission' ? { value: null } : { problem: message };
@@ -124,7 +124,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
 
   return {
     async look(address, signal) {
-      return standOf(await start(insecurely(address, ['get', 'machinestatus', '-o', 'json']), signal));
+      return classifyInsecureResponse(await start(insecurely(address, ['get', 'machinestatus', '-o', 'json']), signal));
     },
 
     async read(address, signal) {
@@ -174,7 +174,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
     },
 
     configure: async (address, file, fingerprint, signal) =>
-      actionEndOf(await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs)),
+      toActionOutcome(await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs)),
   };
 }
 

@@ -15,7 +15,7 @@ import {
   readContainerUse,
   readImage,
 } from './parse/containers.ts';
-import { type DiskTable, ephemeralOf, readDiskRow, readMount } from './parse/disks.ts';
+import { type DiskTable, findEphemeralSpace, readDiskRow, readMount } from './parse/disks.ts';
 import { readEtcdMember, readEtcdStatus } from './parse/etcd.ts';
 import { readMemory, readTimeCheck } from './parse/hardware.ts';
 import { readJsonStream } from './parse/json-stream.ts';
@@ -80,11 +80,11 @@ export function sortByNode<R>(
   requested: readonly string[],
 ): Sorted<R> {
   const byNode = new Map<string, R[]>();
-  const ownerOf = ownership(requested);
+  const findOwner = ownership(requested);
   let unnamed = false;
   let garbage = false;
   for (const entry of entries) {
-    const owner = entry && ownerOf(entry.node);
+    const owner = entry && findOwner(entry.node);
     if (entry && owner) {
       const own = byNode.get(owner);
       // The list is extended in place, because some responses are long.
@@ -134,10 +134,10 @@ function withUnreadableRows(
   requested: readonly string[],
 ): Map<string, string> {
   const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (entries[at] && NODE) || [])]);
-  const ownerOf = ownership(requested);
+  const findOwner = ownership(requested);
   return new Map(
     rows.flatMap((row, at) => {
-      const owner = !entries[at] && named.has(row.NODE ?? '') && ownerOf(row.NODE);
+      const owner = !entries[at] && named.has(row.NODE ?? '') && findOwner(row.NODE);
       return owner ? [[owner, `unknown row ${quoteOutput(Object.values(row).join(' '))}`] as const] : [];
     }),
   );
@@ -246,7 +246,7 @@ export const parseImageNames: Parser<readonly string[]> = listParser(['IMAGE'], 
 export const parseMounts: Parser<readonly Mount[]> = listParser(['FILESYSTEM'], readMount, (rows) => rows);
 
 /** Parses the space on /var from `mounts`. The value is null if it is not mounted. */
-export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(['FILESYSTEM'], readMount, ephemeralOf);
+export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(['FILESYSTEM'], readMount, findEphemeralSpace);
 
 /** Parses `disks`, which exists in talosctl before 1.9. */
 export const parseDisks: Parser<DiskTable> = listParser(['DEV'], readDiskRow, (rows) => ({

@@ -43,7 +43,12 @@ type Ended = Pick<CallResult, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'
 
 const notStartable = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
 
-function failureOf(outcome: Outcome, ending: Ending | null, program: Program, timeoutMs: number): Failure | null {
+function findProcessFailure(
+  outcome: Outcome,
+  ending: Ending | null,
+  program: Program,
+  timeoutMs: number,
+): Failure | null {
   if (ending !== null) return failureOfEnding(ending, timeoutMs);
   if (notStartable.includes(outcome.code ?? '')) return missingFailure(program);
   if (outcome.exitCode === null) {
@@ -100,7 +105,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     return {
       exitCode: owned.ending() === null ? outcome.exitCode : null,
       durationMs: performance.now() - startedAt,
-      failure: failureOf(outcome, owned.ending(), program, timeoutMs),
+      failure: findProcessFailure(outcome, owned.ending(), program, timeoutMs),
       ...(owned.ending() === null && outcome.signal ? { isKilled: true } : {}),
     };
   }

@@ -126,7 +126,7 @@ interface RunClientOptions {
   refusal(error: unknown): CallResult;
 }
 
-function bootIdOf(text: string): string {
+function validateBootId(text: string): string {
   const id = text.trim();
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new Error('no boot id');
   return id;
@@ -135,7 +135,7 @@ function bootIdOf(text: string): string {
 /** If the output is not a boot ID, the node gets an error instead of a value. */
 const parseBootId: Parser<string> = (stdout, requested, answered, now) => {
   try {
-    return wholeText(bootIdOf)(stdout, requested, answered, now);
+    return wholeText(validateBootId)(stdout, requested, answered, now);
   } catch {
     const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
     return { values: new Map(), unreadable, unnamed: false, garbage: true };

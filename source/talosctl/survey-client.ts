@@ -1,4 +1,4 @@
-import { newerOf } from '../domain/drift/node-drift.ts';
+import { inferPendingKind } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
@@ -24,7 +24,7 @@ function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | nu
   const { documents: _, ...rest } = active.value;
   const documents = disk.value?.documents;
   const [used = null, kept = null] = [active.revision, disk.revision];
-  const pending = used?.digest !== kept?.digest && newerOf({ active: used, disk: kept });
+  const pending = used?.digest !== kept?.digest && inferPendingKind({ active: used, disk: kept });
   const kubernetesImages = disk.value?.kubernetesImages;
   return (
     disk.value && {

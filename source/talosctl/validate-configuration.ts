@@ -136,13 +136,13 @@ export interface ValidationTools {
   readonly signal: AbortSignal;
 }
 
-function modeOf(platform: string | null): 'metal' | 'cloud' | 'container' {
+function getValidationMode(platform: string | null): 'metal' | 'cloud' | 'container' {
   if (platform === null || platform === 'metal' || platform === 'equinixMetal') return 'metal';
   return platform === 'container' ? 'container' : 'cloud';
 }
 
 /** Returns the secrets of a configuration, with multi-line ones split into lines. */
-function secretsOf(text: string): readonly string[] {
+function listSecretLines(text: string): readonly string[] {
   const read = editable(text);
   if ('reason' in read) return [];
   return [...read.secrets.values()]
@@ -164,7 +164,7 @@ export async function validateConfiguration(
   const { exitCode, failure, stderr } = await withPrivateFile('configuration.yaml', text, (file) =>
     run({
       file: talosctl.file,
-      arguments: [...talosctl.leadingArguments, 'validate', '--mode', modeOf(platform), '--config', file],
+      arguments: [...talosctl.leadingArguments, 'validate', '--mode', getValidationMode(platform), '--config', file],
       environment: talosctl.environment,
       folder: '/',
       timeoutMs,
@@ -173,7 +173,7 @@ export async function validateConfiguration(
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
-  const errors = readValidation(stderr, text, secretsOf(text));
+  const errors = readValidation(stderr, text, listSecretLines(text));
   return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 

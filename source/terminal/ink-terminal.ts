@@ -4,7 +4,14 @@ import type { TerminalOutput } from './output.ts';
 import { createPaintPace, type PaintPace } from './paint-pace.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
 import { createQuestions } from './questions.ts';
-import { backgroundHint, backgroundOf, type Environment, type ThemeName, themeNames, themeOf } from './theme.ts';
+import {
+  backgroundHint,
+  classifyBackgroundColour,
+  type Environment,
+  resolveTheme,
+  type ThemeName,
+  themeNames,
+} from './theme.ts';
 
 /** The terminal that Ink draws frames to and reads keys from. It hides the actual writes and queries from Ink. */
 export interface InkTerminal
@@ -45,7 +52,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
   let afterKey: readonly (() => void)[] = [];
   let background = backgroundHint(environment);
   let themeName: ThemeName = 'auto';
-  const currentTheme = () => themeOf(themeName, background, environment);
+  const currentTheme = () => resolveTheme(themeName, background, environment);
   const input = openInput({
     stdin,
     stdout,
@@ -53,7 +60,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     questions,
     reports: {
       background(colour) {
-        const answered = backgroundOf(colour);
+        const answered = classifyBackgroundColour(colour);
         if (answered === null || answered === background) return;
         background = answered;
         painter.setTheme(currentTheme());

@@ -1,6 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { startFocusReports, stopFocusReports } from './focus.ts';
-import { type MouseEvent, mouseEventOf, startMouse, stopMouse } from './mouse.ts';
+import { type MouseEvent, parseMouseReport, startMouse, stopMouse } from './mouse.ts';
 import { standIn, type TerminalOutput } from './output.ts';
 import type { Questions } from './questions.ts';
 
@@ -48,7 +48,7 @@ export function createReportReader(reports: Reports): (chunk: string) => string 
 
   const dispatch = (groups: Readonly<Record<string, string | undefined>>): void => {
     const { colour, mouse, mode, status, focus } = groups;
-    const event = mouse === undefined ? null : mouseEventOf(mouse);
+    const event = mouse === undefined ? null : parseMouseReport(mouse);
     if (colour !== undefined) reports.background(colour);
     if (event) reports.mouse(event);
     if (mode !== undefined) reports.synchronized(mode);

@@ -18,7 +18,7 @@ const isMoving = 32;
 const modifiers = 4 + 8 + 16;
 
 /** Parses `BUTTON;COLUMN;ROW` followed by `M`, or by `m` for a release. Returns null for the other buttons. */
-export function mouseEventOf(report: string): MouseEvent | null {
+export function parseMouseReport(report: string): MouseEvent | null {
   const [code = 0, column = 0, row = 0] = report.slice(0, -1).split(';').map(Number);
   const button = code & ~modifiers;
   const place = { column: column - 1, row: row - 1 };

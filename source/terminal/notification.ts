@@ -10,7 +10,7 @@ type Protocol = 'osc9' | 'osc777' | 'osc99';
  * Most terminals support OSC 777, but iTerm2 and Zed only OSC 9. kitty's OSC 99 can be limited to an unfocused window.
  * Other variables are checked too, because tmux and ssh hide the terminal in TERM.
  */
-function protocolOf(environment: Environment): Protocol {
+function detectProtocol(environment: Environment): Protocol {
   const { TERM, KITTY_WINDOW_ID, TERM_PROGRAM = '', LC_TERMINAL, ITERM_SESSION_ID, ZED_TERM } = environment;
   if (TERM === 'xterm-kitty' || KITTY_WINDOW_ID) return 'osc99';
   const isOsc9 = /^(?:iTerm|zed)/i.test(TERM_PROGRAM) || LC_TERMINAL === 'iTerm2';
@@ -18,7 +18,7 @@ function protocolOf(environment: Environment): Protocol {
 }
 
 /** `text` must not start with a number, because some terminals give OSC 9 another meaning then. */
-function sequenceOf(protocol: Protocol, text: string): string {
+function buildProtocolSequence(protocol: Protocol, text: string): string {
   switch (protocol) {
     case 'osc9':
       return `\x1b]9;${text}\x07`;
@@ -38,7 +38,7 @@ const throughTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceA
 export function notificationSequence(text: string, wanted: Protocol | 'auto', environment: Environment): string | null {
   const { TERM = '', TMUX, STY } = environment;
   if (isConsole(TERM)) return null;
-  const sequence = sequenceOf(wanted === 'auto' ? protocolOf(environment) : wanted, sanitizeLine(text));
+  const sequence = buildProtocolSequence(wanted === 'auto' ? detectProtocol(environment) : wanted, sanitizeLine(text));
   if (TMUX || TERM.startsWith('tmux')) return throughTmux(sequence);
   return STY || TERM.startsWith('screen') ? throughScreen(sequence) : sequence;
 }

@@ -135,7 +135,7 @@ function themeFrom(usual: Replacements, selected: Replacements, start: string, p
   };
 }
 
-const parametersOf = (palette: Palette): Replacements =>
+const paletteToReplacements = (palette: Palette): Replacements =>
   Object.fromEntries(
     Object.entries(colourNames).map(([name, parameter]) => [parameter, `38;5;${palette[name as keyof Palette]}`]),
   );
@@ -158,7 +158,7 @@ const has256Colours = ({ TERM = '', COLORTERM = '' }: Environment): boolean =>
   COLORTERM !== '' || /256|direct|kitty|ghostty|alacritty|foot|wezterm|contour/.test(TERM);
 
 /** If `background` is null (unknown), the terminal's own colours are the best guess. */
-export function themeOf(name: ThemeName, background: Background | null, environment: Environment): Theme {
+export function resolveTheme(name: ThemeName, background: Background | null, environment: Environment): Theme {
   if (/^vt\d/.test(environment.TERM ?? '')) return withoutStyles;
   if (environment.NO_COLOR) return withoutColours;
   const on = name === 'dark' || name === 'light' ? name : background;
@@ -167,18 +167,18 @@ export function themeOf(name: ThemeName, background: Background | null, environm
   }
   if (name !== 'high-contrast') {
     const behind = `48;5;${tints[on]}`;
-    const colours = { ...parametersOf(palettes.normal[on]), [bar]: behind, [tint]: behind };
+    const colours = { ...paletteToReplacements(palettes.normal[on]), [bar]: behind, [tint]: behind };
     return themeFrom(colours, colours, '');
   }
   const { dark, light } = palettes[name];
   const { text, background: behind } = bars[on];
   const [usual, opposite] = on === 'dark' ? [dark, light] : [light, dark];
-  const selected = { ...parametersOf(opposite), [bar]: '' };
-  return themeFrom(parametersOf(usual), selected, `38;5;${text};48;5;${behind}`);
+  const selected = { ...paletteToReplacements(opposite), [bar]: '' };
+  return themeFrom(paletteToReplacements(usual), selected, `38;5;${text};48;5;${behind}`);
 }
 
 /** `colour` is the response to OSC 11, e.g. `rgb:1e1e/1e1e/1e1e`, with 1 to 4 digits per channel. */
-export function backgroundOf(colour: string): Background | null {
+export function classifyBackgroundColour(colour: string): Background | null {
   const parts = /^rgba?:([\da-f]{1,4})\/([\da-f]{1,4})\/([\da-f]{1,4})/i.exec(colour)?.slice(1);
   if (!parts) return null;
   const [red = 0, green = 0, blue = 0] = parts.map((part) => Number.parseInt(part, 16) / (16 ** part.length - 1));

@@ -30,7 +30,7 @@ const errorTextByCode: Readonly<Record<string, FileErrorText>> = {
 };
 
 /** Directories are created recursively, so ENOENT from mkdir means a read-only disk or a broken symbolic link. */
-const codeOf = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
+const getErrorCode = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
   code === 'ENOENT' && syscall === 'mkdir' ? 'unmade' : code;
 
 /**
@@ -38,7 +38,7 @@ const codeOf = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
  * @throws the error itself if it is not from the file system, because it is then a bug
  */
 export function describeFileError(error: unknown): FileErrorText {
-  const code = codeOf(error as NodeJS.ErrnoException);
+  const code = getErrorCode(error as NodeJS.ErrnoException);
   if (typeof code !== 'string') throw error;
   return errorTextByCode[code] ?? { why: explainError(error), next: 'Choose another path.' };
 }
@@ -46,7 +46,7 @@ export function describeFileError(error: unknown): FileErrorText {
 /** Returns a short reason for any thrown value, without the system error code or the path. */
 export function explainError(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown reason';
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   if (code === 'ENOENT') return 'no such file or directory';
   const known = errorTextByCode[String(code)];
   // This extracts "no such device" from "ENODEV: no such device, open '/dev/…'".

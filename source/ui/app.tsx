@@ -3,7 +3,7 @@ import { type ReactElement, useEffect } from 'react';
 import { Notice, noticeLines } from './components/notice.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
-import { focusOf, isFirstScreen } from './core/view-state.ts';
+import { getFocus, isFirstScreen } from './core/view-state.ts';
 import { DeploySteps } from './deploy/steps.tsx';
 import { type Layout, layoutScreen } from './format/layout.ts';
 import { wantedRows } from './format/rows.ts';
@@ -70,7 +70,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   // This re-renders when the run changes, so that an unfinished run is announced until the user has seen it.
   useRunText(screen.upgrade.run, ({ kind }) => kind);
   // This re-renders on focus changes, because the notice names a key only where that key works and is useful.
-  useView(focusOf);
+  useView(getFocus);
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
   const layout = useLayout(columns, rows, lines.length);

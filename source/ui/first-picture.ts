@@ -19,7 +19,7 @@ const green = '\u001b[32m';
 const yellow = '\u001b[33m';
 
 /** This uses Talos's own terms, because the health of the node's services is not known yet. */
-function stateOf(state: FirstState | undefined): { readonly text: string; readonly colour: string } {
+function formatNodeState(state: FirstState | undefined): { readonly text: string; readonly colour: string } {
   if (!state) return { text: '–', colour: '' };
   if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellow };
   return state.ready ? { text: '● ready', colour: green } : { text: '▲ not ready', colour: yellow };
@@ -32,9 +32,9 @@ function stateOf(state: FirstState | undefined): { readonly text: string; readon
 export function firstPicture(picture: FirstPicture): string {
   const { context, nodes, remembered, states, columns, rows, colours } = picture;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
-  const nameOf = (address: string): string => remembered[address]?.hostname ?? address;
+  const getName = (address: string): string => remembered[address]?.hostname ?? address;
   const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(nameOf)), address: maxWidth(nodes) };
+  const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(getName)), address: maxWidth(nodes) };
   const placed = placeNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
   const left = placed.slice(
     0,
@@ -43,13 +43,13 @@ export function firstPicture(picture: FirstPicture): string {
   const lines = nodes.slice(0, Math.max(0, rows - 2)).map((address) => {
     const role = remembered[address]?.role ?? '–';
     const texts: Partial<Record<ColumnName, string>> = {
-      name: nameOf(address),
+      name: getName(address),
       address,
       role: role === 'controlplane' ? 'control plane' : role,
     };
     const cells = left.map(({ name, width }) => toWidth(texts[name] ?? '', width) + columnSpaces);
     const before = clip(' '.repeat(markWidth) + cells.join(''), columns);
-    const state = stateOf(states.get(address));
+    const state = formatNodeState(states.get(address));
     const shown = clip(state.text, columns - displayWidth(before));
     return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });

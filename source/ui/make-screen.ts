@@ -7,7 +7,7 @@ import { selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
-import { noticeLines, noticeOf } from './components/notice.tsx';
+import { noticeLines, pickClusterNotice } from './components/notice.tsx';
 import type { PageSources } from './core/data-sources.ts';
 import { deployPages } from './core/page-names.ts';
 import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
@@ -17,22 +17,22 @@ import {
   createViewStore,
   cursorIndex,
   type Focus,
-  focusOf,
+  getFocus,
   type ViewState,
   type ViewStore,
 } from './core/view-state.ts';
 import { deployQuestions } from './deploy/commands.ts';
 import { dialogRoom, type LayoutNeeds, layoutScreen, type MeasuredLayout } from './format/layout.ts';
-import { addressesOf, shownNodes, wantedRows } from './format/rows.ts';
+import { selectNodeAddresses, shownNodes, wantedRows } from './format/rows.ts';
 import { bindingFor, bindings } from './keys/keymap.ts';
 import { seekTyped } from './logs/fields.ts';
 import { logLineLines } from './logs/log-line.tsx';
-import { logChoicesOf, matching } from './logs/picker.ts';
+import { listLogChoices, matching } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createRetarget } from './logs/retarget.ts';
 import { logFormat, windowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
-import { isAsPlanned, plannedOutageOf } from './overview/planned.ts';
+import { isAsPlanned, selectPlannedOutage } from './overview/planned.ts';
 import { openPage } from './pages/commands.ts';
 import { nodeAtTurn } from './pages/run-view.ts';
 import { createSilence } from './pages/silence.ts';
@@ -194,7 +194,7 @@ function followChanges(screen: Screen, { cluster, upgrade, sources, later }: Scr
 }
 
 /** Applies the user's custom keys, and keeps the bindings for either the deployment or the cluster screen. */
-function keysOf(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
+function buildKeyBindings(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
   setOwnKeys(keys);
   const own = withOwnKeys(bindings, keys);
   // The help dialog opens on both screens.
@@ -222,7 +222,7 @@ const choicesIn = (
   { nodes }: ClusterState,
   selected: string | null,
   { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
-) => matching(logChoicesOf(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
+) => matching(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
 /** The reader returns the most important notice to show above the nodes. */
 function createNoticeReader(
@@ -231,7 +231,7 @@ function createNoticeReader(
   unfinished: ReturnType<typeof createUnfinished>,
 ): LayoutSources['notice'] {
   return (state) => {
-    const focus = focusOf(view.getState());
+    const focus = getFocus(view.getState());
     const expiring = expiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
     const away =
@@ -239,8 +239,8 @@ function createNoticeReader(
     const { sort, filter } = view.getState();
     const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
     const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';
-    const isPlanned = isAsPlanned(state, plannedOutageOf(upgrade.run.getState()));
-    return noticeOf(withShortRemedy(state, focus), all, unfinished(state), away, hiddenBy, isPlanned);
+    const isPlanned = isAsPlanned(state, selectPlannedOutage(upgrade.run.getState()));
+    return pickClusterNotice(withShortRemedy(state, focus), all, unfinished(state), away, hiddenBy, isPlanned);
   };
 }
 
@@ -250,16 +250,16 @@ export function makeScreen(options: ScreenOptions): Screen {
   const { keys = {}, start = {}, deploy = null } = options;
   const view = createViewStore();
   view.setState((state) => ({ ...start, upgrade: { ...state.upgrade, choices: upgrade.defaults } }));
-  const planOf = createPlanReader(cluster, upgrade);
+  const getPlan = createPlanReader(cluster, upgrade);
   const unfinished = createUnfinished({
     run: upgrade.run,
     clusterId: () => lastValue(upgrade.survey.getState().cluster.clusterId),
-    hasKey: () => focusOf(view.getState()) === 'table',
+    hasKey: () => getFocus(view.getState()) === 'table',
     now,
   });
   const notice = deploy ? () => null : createNoticeReader(options, view, unfinished);
   const shown = () => shownNodes(cluster.getState().nodes, view.getState());
-  const shownIds = () => addressesOf(shown());
+  const shownIds = () => selectNodeAddresses(shown());
   const selectedNode = () => shown()[cursorIndex(shownIds(), view.getState().selected)];
 
   function shownServices() {
@@ -278,7 +278,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     selectedNode,
     shownServices,
     runNode: () => {
-      const focus = focusOf(view.getState());
+      const focus = getFocus(view.getState());
       return focus === 'run' ? (nodeAtTurn(upgrade.run.getState())?.address ?? null) : null;
     },
     showLogs: options.showLogs,
@@ -311,11 +311,11 @@ export function makeScreen(options: ScreenOptions): Screen {
     readContainers,
     takeAway,
     nodeName,
-    ...keysOf(keys, deploy !== null),
+    ...buildKeyBindings(keys, deploy !== null),
     cluster: cluster.getState,
     upgrade,
     sources: options.sources,
-    plan: () => planOf(view.getState().upgrade),
+    plan: () => getPlan(view.getState().upgrade),
     notice,
     now,
     later,

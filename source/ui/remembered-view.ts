@@ -67,11 +67,11 @@ export function reopenPage(
 ): void {
   if (remembered.page === null) return;
   const until = screen.now() + reopenTimeoutMs;
-  const placeOf = ({ pages, dialog, pane, selected, filterField }: ViewState): string =>
+  const snapshotNavigation = ({ pages, dialog, pane, selected, filterField }: ViewState): string =>
     JSON.stringify([pages, dialog, pane, selected, filterField]);
-  const start = placeOf(screen.view.getState());
+  const start = snapshotNavigation(screen.view.getState());
   const isOver = (): boolean =>
-    screen.now() > until || placeOf(screen.view.getState()) !== start || open(screen, remembered);
+    screen.now() > until || snapshotNavigation(screen.view.getState()) !== start || open(screen, remembered);
   if (isOver()) return;
   const stop = onNews(() => {
     if (isOver()) stop();

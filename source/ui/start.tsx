@@ -103,7 +103,7 @@ function createLogPace(
 }
 
 /** Hides the gate's `close`, which would otherwise replace the source's own `close` with a different meaning. */
-const sourceOf = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
+const toPlainSource = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
 function openGates(options: StartOptions) {
@@ -155,14 +155,14 @@ function throttlePageSources(
   const { files } = sources;
   return {
     ...sources,
-    actions: { ...sources.actions, ...sourceOf(gates.actions) },
-    doctor: { ...sources.doctor, ...sourceOf(gates.doctor) },
-    timeline: { ...sources.timeline, ...sourceOf(gates.timeline) },
-    tabs: { ...sources.tabs, ...sourceOf(gates.tabs) },
-    drift: { ...sources.drift, ...sourceOf(gates.drift) },
+    actions: { ...sources.actions, ...toPlainSource(gates.actions) },
+    doctor: { ...sources.doctor, ...toPlainSource(gates.doctor) },
+    timeline: { ...sources.timeline, ...toPlainSource(gates.timeline) },
+    tabs: { ...sources.tabs, ...toPlainSource(gates.tabs) },
+    drift: { ...sources.drift, ...toPlainSource(gates.drift) },
     files: {
       ...files,
-      support: { ...files.support, ...sourceOf(gates.support) },
+      support: { ...files.support, ...toPlainSource(gates.support) },
     },
   };
 }

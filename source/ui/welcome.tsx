@@ -50,16 +50,17 @@ const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): read
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
   );
 
-const totalOf = (widths: readonly number[]): number => widths.reduce((sum, width) => sum + width + cellPadding, 0);
+const sumColumnWidths = (widths: readonly number[]): number =>
+  widths.reduce((sum, width) => sum + width + cellPadding, 0);
 
 export function isTableWhole(props: ShortTableProps): boolean {
-  return totalOf(wholeWidths(props)) <= props.columns;
+  return sumColumnWidths(wholeWidths(props)) <= props.columns;
 }
 
-function widthsOf(props: ShortTableProps): readonly number[] {
+function fitColumnWidths(props: ShortTableProps): readonly number[] {
   const widths = wholeWidths(props);
   const widest = widths.indexOf(Math.max(...widths));
-  const tooMuch = Math.max(0, totalOf(widths) - props.columns);
+  const tooMuch = Math.max(0, sumColumnWidths(widths) - props.columns);
   return widths.map((width, index) => (index === widest ? Math.max(1, width - tooMuch) : width));
 }
 
@@ -69,7 +70,7 @@ export function ShortTable(props: ShortTableProps): ReactElement {
   const data = rows.map((row) => Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])));
   return (
     <HeadingsContext value={headings}>
-      <WidthsContext value={widthsOf(props)}>
+      <WidthsContext value={fitColumnWidths(props)}>
         <Table data={data} columns={[...headings]} cell={Cell} header={Heading} skeleton={noRules} />
       </WidthsContext>
     </HeadingsContext>

@@ -17,7 +17,7 @@ const maxListedReasons = 5;
 const maxListedNodes = 20;
 
 /** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
-function problemsOf(cluster: ClusterState): readonly string[] {
+function listClusterProblems(cluster: ClusterState): readonly string[] {
   const ofNodes = selectNodes(cluster.nodes).flatMap((node) => {
     const [first] = nodeAssessment(node).reasons;
     return first ? `${nodeName(node)}: ${first.short}` : [];
@@ -29,10 +29,10 @@ function problemsOf(cluster: ClusterState): readonly string[] {
 }
 
 /** The current context uses the live view's health, which is more accurate than a separate check. */
-function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
+function getContextCheck(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
   if (!isCurrent) return check;
   const { health } = selectClusterVerdict(cluster);
-  const summary = problemsOf(cluster).join('; ') || health;
+  const summary = listClusterProblems(cluster).join('; ') || health;
   return { kind: 'checked', health, summary, versions: selectTalosVersions(cluster.nodes) };
 }
 
@@ -43,7 +43,7 @@ const styleByHealth = {
   unknown: ['○', 'plain'],
 } as const;
 
-const toneOf = (check: ContextCheck): SheetTone =>
+const getCheckTone = (check: ContextCheck): SheetTone =>
   check.kind === 'checked' ? styleByHealth[check.health][1] : 'plain';
 
 function healthCell(check: ContextCheck): string {
@@ -68,14 +68,14 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
   return certificateText(notAfter, now) === null ? { label, text } : { label, text, tone: 'warning' };
 }
 
-function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
+function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
   const { problem, endpoints, nodes } = entry;
   const healthText =
     check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.why}` : 'checking';
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
     ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),
-    { label: 'health', text: sanitizeLine(healthText), tone: toneOf(check) },
+    { label: 'health', text: sanitizeLine(healthText), tone: getCheckTone(check) },
     { label: 'Talos', text: versions || 'unknown' },
     certificateDetail(entry, now),
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
@@ -86,9 +86,9 @@ function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): reado
   ];
 }
 
-function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): SheetRow {
+function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): SheetRow {
   const { name, isCurrent, nodes, endpoints, certificateNotAfter } = entry;
-  const check = checkOf(cluster, entry);
+  const check = getContextCheck(cluster, entry);
   // A talosconfig may have no nodes.
   const [first = unknown, ...others] = nodes.length > 0 ? nodes : endpoints;
   return {
@@ -102,8 +102,8 @@ function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): S
       `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
     ],
     words: [...nodes, ...endpoints].join(' '),
-    tone: toneOf(check),
-    details: () => detailsOf(entry, check, cluster.clock),
+    tone: getCheckTone(check),
+    details: () => contextDetails(entry, check, cluster.clock),
   };
 }
 
@@ -117,9 +117,9 @@ export const contextsView: View<ContextEntry, ContextsState> = {
   refresh: 'read the talosconfig and check all clusters again',
   filter: 'filter by name or address',
   rows: ({ own: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-  keyOf: ({ name }) => name,
-  nodesOf: () => [],
-  titleOf: ({ name }) => sanitizeLine(name),
+  getKey: ({ name }) => name,
+  getNodes: () => [],
+  getTitle: ({ name }) => sanitizeLine(name),
   isInitial: ({ isCurrent }) => isCurrent,
   none: 'no context selected',
   waiting: () => [],
@@ -142,7 +142,7 @@ export const contextsView: View<ContextEntry, ContextsState> = {
         { title: 'CERTIFICATE', dropOrder: 1 },
         { title: 'NODES', grows: true, dropOrder: 3 },
       ],
-      rows: rows.map((entry) => rowOf(input.cluster, entry, hasMarks)),
+      rows: rows.map((entry) => toContextRow(input.cluster, entry, hasMarks)),
     };
   },
   actions: [],

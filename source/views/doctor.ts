@@ -2,19 +2,25 @@ import { timeSince } from '../domain/age.ts';
 import { talosTuiLine } from '../domain/command-line.ts';
 import type { Happening } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
-import { type DoctorCheck, type DoctorFinding, evidenceFor, isFailure, readerOf } from '../domain/doctor/finding.ts';
+import {
+  type DoctorCheck,
+  type DoctorFinding,
+  evidenceFor,
+  formatReadCommand,
+  isFailure,
+} from '../domain/doctor/finding.ts';
 import { isAwaited } from '../domain/doctor/unexplained.ts';
 import { type FindingName, isApart } from '../domain/finding-kinds.ts';
 import { userKey } from '../domain/own-keys.ts';
 import { isDue, releaseMarks } from '../domain/releases/notices.ts';
 import { counted, listed } from '../domain/words.ts';
-import { type DoctorState, diagnosisOf } from '../state/doctor/select-diagnosis.ts';
+import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { clip } from '../text/width.ts';
-import { gravestSign, signOf } from './finding-signs.ts';
+import { getFindingStyle, gravestSign } from './finding-signs.ts';
 import { releaseLines, upgradeKeyText } from './releases.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
 import { findingDetails } from './tabs/diagnostics-tab.ts';
@@ -33,10 +39,10 @@ export interface DoctorRow {
   readonly isCause: boolean;
 }
 
-const examined = ({ cluster, own }: Input): Diagnosis => diagnosisOf(cluster, own);
+const examined = ({ cluster, own }: Input): Diagnosis => selectDiagnosis(cluster, own);
 
 /** Returns the groups that concern the requested nodes or the whole cluster. */
-function groupsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
+function listFindingGroups(input: Input, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
   const groups = examined(input)[list];
   const wanted = new Set(input.nodes);
   const isWanted = ({ addresses }: Pick<FindingGroup, 'addresses'>): boolean =>
@@ -44,8 +50,8 @@ function groupsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly
   return wanted.size === 0 ? groups : groups.filter((group) => [group, ...group.follows].some(isWanted));
 }
 
-function rowsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly DoctorRow[] {
-  return groupsOf(input, list).flatMap((group) => [
+function listDoctorRows(input: Input, list: 'groups' | 'notices' = 'groups'): readonly DoctorRow[] {
+  return listFindingGroups(input, list).flatMap((group) => [
     { ...group, group, finding: group.cause, isCause: true },
     ...group.follows.map(({ finding, nodes, addresses }) => ({
       key: `${group.key} ${finding.key} ${nodes.join()}`,
@@ -59,7 +65,10 @@ function rowsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly D
 }
 
 /** The page also has a row for each notice, so that it can be opened and muted. */
-const pageRows = (input: Input): readonly DoctorRow[] => [...rowsOf(input), ...rowsOf(input, 'notices')];
+const pageRows = (input: Input): readonly DoctorRow[] => [
+  ...listDoctorRows(input),
+  ...listDoctorRows(input, 'notices'),
+];
 
 /** Returns e.g. "lab-2: its clock is 2 h behind". */
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
@@ -93,7 +102,7 @@ const sameEnd = 30;
 const newEvidence = ({ evidence = [], text }: DoctorFinding) =>
   evidence.filter((one) => !text.includes(one.text.slice(-sameEnd)));
 
-function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
+function rowDetails({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
   const undo = group.before[0]?.undo;
   return [
     ...(isCause ? [] : [{ label: 'caused by', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
@@ -108,7 +117,7 @@ function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
   const press = fix?.does === 'restart' ? ` Press ${userKey('fix', 'f')} to restart ${fix.service}.` : '';
-  const details = detailsOf({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
+  const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
   return [...details, ...(all === listed(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
@@ -117,9 +126,9 @@ const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
-function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
+function sheetRow(row: DoctorRow, input: Input, details: typeof rowDetails): SheetRow {
   const { key, finding, isCause } = row;
-  const { glyph, tone } = isCause ? signOf(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
+  const { glyph, tone } = isCause ? getFindingStyle(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
   const kind = !isCause ? '' : finding.gravity === 'notice' ? 'notice: ' : isApart(finding) ? 'application: ' : '';
   return {
     key,
@@ -131,7 +140,7 @@ function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): Shee
   };
 }
 
-function table(input: Input, rows: readonly DoctorRow[], details: typeof detailsOf): Section {
+function table(input: Input, rows: readonly DoctorRow[], details: typeof rowDetails): Section {
   const isDated = rows.some(({ finding }) => finding.since != null);
   return {
     key: 'troubles',
@@ -177,7 +186,7 @@ const ofKubernetes = ['Node objects', 'pods that cannot start', 'storage'];
 
 /** Returns a line per reason, e.g. "links, volumes: timed out". A reason listed as a problem is omitted. */
 function unreadDetails(unread: readonly CheckSummary[], input: Input): readonly Detail[] {
-  const findings = rowsOf(input).map(({ finding }) => finding);
+  const findings = listDoctorRows(input).map(({ finding }) => finding);
   const explained = [
     ...(findings.some(({ key }) => key === 'etcd:quorum' || key === 'etcd:unknown') ? ofEtcd : []),
     ...(findings.some(({ name }) => name === 'api-down') ? ofKubernetes : []),
@@ -251,14 +260,14 @@ const isComplete = ({ cluster, own }: Input): boolean =>
   own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaited);
 
 /** A cluster-wide outage is named in the headline, regardless of its position in the list. */
-function outageOf(findings: readonly DoctorFinding[]): string {
+function outageSuffixText(findings: readonly DoctorFinding[]): string {
   if (findings.some(({ name }) => name === 'etcd-quorum')) return '; etcd has no quorum';
   const isDown = findings.some(({ name, gravity }) => name === 'api-down' && gravity === 'bad');
   return isDown ? '; the Kubernetes API is down' : '';
 }
 
 function verdict(input: Input): ViewVerdict {
-  const groups = groupsOf(input);
+  const groups = listFindingGroups(input);
   if (groups.length === 0) {
     if (!isComplete(input)) return { text: 'looking …', gravity: 'not known' };
     const { starting, unreadStorage } = examined(input);
@@ -272,14 +281,14 @@ function verdict(input: Input): ViewVerdict {
           gravity: 'not known',
         };
   }
-  const findings = rowsOf(input).map(({ finding }) => finding);
+  const findings = listDoctorRows(input).map(({ finding }) => finding);
   const isGrave = gravestSign(findings).tone === 'bad';
   const apart = groups.filter(({ cause }) => isApart(cause)).length;
   const counts = [
     groups.length > apart ? counted(groups.length - apart, 'problem') : 'no problem with the cluster',
     ...(apart > 0 ? [counted(apart, 'application problem')] : []),
   ];
-  return { text: `${counts.join('; ')}${outageOf(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
+  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
 }
 
 /** This view shows what is wrong with the cluster, why, and what to do about it. */
@@ -291,14 +300,14 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
   rows: pageRows,
-  keyOf: ({ key }) => key,
-  nodesOf: ({ group }) => group.addresses,
-  titleOf: ({ finding }) => finding.text,
+  getKey: ({ key }) => key,
+  getNodes: ({ group }) => group.addresses,
+  getTitle: ({ finding }) => finding.text,
   table: (input) => table(input, pageRows(input), shownDetails),
   verdict(input) {
     const { text, gravity } = verdict(input);
     // Progress goes in the title, because a line that appears and disappears would move the rows.
-    const isOpen = groupsOf(input).length > 0 && stillOpen(input).length > 0;
+    const isOpen = listFindingGroups(input).length > 0 && stillOpen(input).length > 0;
     return { text: isOpen ? `${text}; still looking …` : text, gravity };
   },
   remarks: (input) => (pageRows(input).length === 0 ? [] : [...scope(input), ...dueDetails(input, true)]),
@@ -316,7 +325,7 @@ const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
   id: finding.key,
   since: since == null ? null : new Date(since).toISOString(),
   evidence: evidenceFor(finding),
-  command: readerOf(finding),
+  command: formatReadCommand(finding),
 });
 
 /** Returns the command that shows what Enter opens on the page, or null if there is none. */
@@ -344,7 +353,7 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
   }
   const more = moreCommand(row.finding, row.addresses);
   return [
-    ...detailsOf(row, input),
+    ...rowDetails(row, input),
     ...(more === null ? [] : [{ label: 'see more', text: more, kind: 'value' } as const]),
   ];
 }
@@ -358,32 +367,32 @@ function noticeLine(row: DoctorRow): string {
 /** This is the doctor view as `talos-tui doctor` prints it. */
 export const doctorReport: Report<DoctorState> = {
   head(input) {
-    const isOpen = !isComplete(input) && groupsOf(input).length === 0;
+    const isOpen = !isComplete(input) && listFindingGroups(input).length === 0;
     return [`doctor: ${isOpen ? 'nothing found so far' : verdict(input).text}`];
   },
   warnings: (input) => (isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
     // The heading already says so if there are no problems.
-    return [{ ...table(input, rowsOf(input), printedDetails), isList: true, none: '' }];
+    return [{ ...table(input, listDoctorRows(input), printedDetails), isList: true, none: '' }];
   },
   foot(input) {
     const { nodes, names } = checked(input);
     return [
-      ...rowsOf(input, 'notices').map(noticeLine),
+      ...listDoctorRows(input, 'notices').map(noticeLine),
       `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${counted(names.length, 'check')} (--checks lists them)`}`,
       ...[...stillOpen(input), ...scope(input)].map(({ label, text }) => `${label}: ${text}`),
       ...releaseLines(selectReleaseNotices(input.cluster)),
     ];
   },
   json: (input) => ({
-    troubles: groupsOf(input).map(({ cause, nodes, addresses, follows, before }) => ({
+    troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, before }) => ({
       ...findingToJson(cause),
       nodes: addresses,
       names: nodes,
       follows: follows.map((one) => ({ ...findingToJson(one.finding), names: one.nodes })),
       before: before.map(changeJson),
     })),
-    notices: rowsOf(input, 'notices').map(({ finding, nodes, addresses }) => ({
+    notices: listDoctorRows(input, 'notices').map(({ finding, nodes, addresses }) => ({
       ...findingToJson(finding),
       nodes: addresses,
       names: nodes,
@@ -398,7 +407,8 @@ export const doctorReport: Report<DoctorState> = {
     const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
     if (!isAnswered) return exitCodes.nothingRead;
     // Anything that was not read in time may hide a problem.
-    const isWell = groupsOf(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
+    const isWell =
+      listFindingGroups(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
     return isWell ? exitCodes.healthy : exitCodes.notHealthy;
   },
 };

@@ -1,7 +1,12 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import { timeSince } from '../domain/age.ts';
 import { bytesText } from '../domain/bytes.ts';
-import { type EtcdMemberHealth, fragmentationOf, type MemberView, pickMemberToQuery } from '../domain/etcd-members.ts';
+import {
+  type EtcdMemberHealth,
+  getFragmentationRatio,
+  type MemberView,
+  pickMemberToQuery,
+} from '../domain/etcd-members.ts';
 import {
   adviceOnAlarm,
   alarmAdvice,
@@ -43,7 +48,7 @@ function stateText(view: MemberView, clock: number): string {
 
 function inUseText(status: EtcdStatus): string {
   if (status.inUseBytes === null) return unknown;
-  const idle = fragmentationOf(status);
+  const idle = getFragmentationRatio(status);
   return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` (${percentText(1 - idle)})`}`;
 }
 
@@ -60,9 +65,9 @@ const columns: readonly SheetColumn[] = [
   { title: 'ETCD', dropOrder: 7 },
 ];
 
-function cellsOf(view: MemberView, clock: number): readonly string[] {
+function memberCells(view: MemberView, clock: number): readonly string[] {
   const { name, address, role, status, lag } = view;
-  const idle = status && fragmentationOf(status);
+  const idle = status && getFragmentationRatio(status);
   return [
     name,
     address ?? unknown,
@@ -79,7 +84,7 @@ function cellsOf(view: MemberView, clock: number): readonly string[] {
 
 function sizeText(status: EtcdStatus): string | null {
   const { dbBytes, inUseBytes } = status;
-  const idle = fragmentationOf(status);
+  const idle = getFragmentationRatio(status);
   if (dbBytes === null) return null;
   if (inUseBytes === null || idle === null) return bytesText(dbBytes);
   const back = `defragmenting frees about ${bytesText(dbBytes - inUseBytes)}`;
@@ -117,7 +122,7 @@ function memberProblemDetails(view: MemberView, clock: number, all: readonly Mem
   ];
 }
 
-function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
+function memberDetails(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
   const { id, status, lag, peerHosts, clientHosts } = view;
   const facts: readonly (readonly [string, string | null])[] = [
     ['member id', id],
@@ -135,17 +140,17 @@ function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]):
 
 /** @param ownAddress - the address of the node whose tab shows the section */
 function statusSection(members: readonly MemberView[], clock: number, own?: string): Section {
-  const rowOf = (view: MemberView): SheetRow => {
-    const [name = '', ...others] = cellsOf(view, clock);
+  const toRow = (view: MemberView): SheetRow => {
+    const [name = '', ...others] = memberCells(view, clock);
     return {
       key: view.key,
       cells: [view.address === own ? `${name} (this node)` : name, ...others],
       tone: hasAlarm(view) ? 'warning' : standings[view.standing][1],
       ...(view.silentSince === null ? {} : { isOld: true }),
-      details: () => detailsOf(view, clock, members),
+      details: () => memberDetails(view, clock, members),
     };
   };
-  return { key: 'status', columns, rows: members.map(rowOf) };
+  return { key: 'status', columns, rows: members.map(toRow) };
 }
 
 const table = (key: string, titles: readonly string[], rows: readonly (readonly string[])[]): ReportSection => ({
@@ -213,7 +218,7 @@ function remark(cluster: ClusterState): Detail {
 
 function memberJson(view: MemberView, now: number): object {
   const { id, name, address, role, standing, reason, status, silentSince, lag } = view;
-  const fragmentation = status && fragmentationOf(status);
+  const fragmentation = status && getFragmentationRatio(status);
   return {
     id,
     name,
@@ -241,7 +246,7 @@ function memberJson(view: MemberView, now: number): object {
 function etcdJson(cluster: ClusterState, now: number): object {
   const { leaderId, alarms, quorum, ...etcd } = selectEtcd(cluster);
   const members = selectMembers(cluster);
-  const nodeOf = (memberId: string) => members.find(({ id }) => id === memberId)?.address ?? null;
+  const findAddress = (memberId: string) => members.find(({ id }) => id === memberId)?.address ?? null;
   return {
     cluster: lastValue(cluster.clusterName),
     context: cluster.context,
@@ -252,8 +257,8 @@ function etcdJson(cluster: ClusterState, now: number): object {
       quorum: quorum?.needed ?? null,
       hasQuorum: quorum?.held ?? null,
       tolerates: quorum?.tolerates ?? null,
-      leader: leaderId && { memberId: leaderId, node: nodeOf(leaderId) },
-      alarms: alarms?.map(({ memberId, alarm }) => ({ memberId, node: nodeOf(memberId), alarm })) ?? null,
+      leader: leaderId && { memberId: leaderId, node: findAddress(leaderId) },
+      alarms: alarms?.map(({ memberId, alarm }) => ({ memberId, node: findAddress(memberId), alarm })) ?? null,
       notAllowed: etcd.notAllowed,
       error: etcd.error,
     },
@@ -291,9 +296,9 @@ export const etcdView: View<MemberView> & Report = {
   description: 'open etcd: members, databases, alarms, snapshots and maintenance',
   refresh: 'refresh now',
   rows: ({ cluster }) => selectMembers(cluster),
-  keyOf: ({ key }) => key,
-  nodesOf: ({ address }) => (address === null ? [] : [address]),
-  titleOf: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
+  getKey: ({ key }) => key,
+  getNodes: ({ address }) => (address === null ? [] : [address]),
+  getTitle: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
   verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster)),

@@ -41,7 +41,7 @@ function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly s
 }
 
 /** Lists the installed and marked entries first, then the Image Factory's other extensions. */
-function rowsOf(input: Input): readonly ExtensionRow[] {
+function listExtensionRows(input: Input): readonly ExtensionRow[] {
   const { edits, official } = input.own;
   const installed = nodesInView(input).flatMap((node) =>
     (['extension', 'argument'] as const).flatMap((kind) =>
@@ -65,7 +65,7 @@ function rowsOf(input: Input): readonly ExtensionRow[] {
 /** Above this many nodes, nodes with the same schematic share a column. */
 const maxSingleColumns = 5;
 
-function columnsOf(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
+function groupNodesIntoColumns(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
   const keyOf = ({ address, facts }: NodeRecord): string => {
     const read = lastValue(facts.extensions);
     return nodes.length <= maxSingleColumns ? address : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
@@ -73,14 +73,14 @@ function columnsOf(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[
   return [...Map.groupBy(nodes, keyOf).values()];
 }
 
-function cellOf({ kind, on, edit }: ExtensionRow, [node]: readonly NodeRecord[]): string {
+function installStatusCell({ kind, on, edit }: ExtensionRow, [node]: readonly NodeRecord[]): string {
   if (!node || namesOn(node, kind) === null) return '?';
   const isThere = on.includes(node);
   if (edit && edit.isAdded !== isThere) return edit.isAdded ? '+ add' : '- remove';
   return isThere ? '✔' : '–';
 }
 
-function detailsOf({ description, on, kind, key }: ExtensionRow): readonly Detail[] {
+function extensionDetails({ description, on, kind, key }: ExtensionRow): readonly Detail[] {
   const versionOn = ({ facts }: NodeRecord) =>
     lastValue(facts.extensions)?.list.find(({ name }) => extensionKey({ kind, name }) === key)?.version ?? '';
   const places = [...Map.groupBy(on, versionOn)].map(
@@ -92,17 +92,17 @@ function detailsOf({ description, on, kind, key }: ExtensionRow): readonly Detai
   ];
 }
 
-function tableOf(input: Input): Section {
-  const groups = columnsOf(nodesInView(input));
+function buildExtensionsTable(input: Input): Section {
+  const groups = groupNodesIntoColumns(nodesInView(input));
   const titleOf = ([first, ...others]: readonly NodeRecord[]): string =>
     `${first ? nodeName(first) : ''}${others.length > 0 ? ` +${others.length}` : ''}`;
-  const rowOf = (row: ExtensionRow): SheetRow => ({
+  const toRow = (row: ExtensionRow): SheetRow => ({
     key: row.key,
-    cells: [shortName(row), ...groups.map((group) => cellOf(row, group)), row.description],
+    cells: [shortName(row), ...groups.map((group) => installStatusCell(row, group)), row.description],
     tone: row.edit ? 'warning' : 'plain',
-    details: () => detailsOf(row),
+    details: () => extensionDetails(row),
   });
-  const rows = rowsOf(input);
+  const rows = listExtensionRows(input);
   const columns: Section['columns'] = [
     { title: 'NAME', max: 42, isName: true },
     ...groups.map((group, at) => ({ title: titleOf(group), max: 18, dropOrder: at + 1 })),
@@ -113,10 +113,10 @@ function tableOf(input: Input): Section {
       dropOrder: groups.length + 1,
     },
   ];
-  return { key: 'extensions', columns, rows: rows.map(rowOf), none: 'no extensions or kernel arguments' };
+  return { key: 'extensions', columns, rows: rows.map(toRow), none: 'no extensions or kernel arguments' };
 }
 
-function remarkOf({ isAsking, problem, edits }: ExtensionsDraft): Detail {
+function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): Detail {
   if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
   if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
   if (edits.length > 0) return { label: null, text: `marked: ${editsText(edits)} · ↵ shows the new schematics` };
@@ -125,7 +125,7 @@ function remarkOf({ isAsking, problem, edits }: ExtensionsDraft): Detail {
   return { label: null, text, tone: 'dim' };
 }
 
-const unreadOf = (input: Input): readonly NodeRecord[] =>
+const listUnreadNodes = (input: Input): readonly NodeRecord[] =>
   nodesInView(input).filter((node) => namesOn(node, 'extension') === null);
 
 export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<ExtensionsDraft> = {
@@ -135,19 +135,19 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
   yields: true,
   description: 'manage extensions; also shows and changes kernel arguments',
   refresh: 'refresh now',
-  rows: rowsOf,
-  keyOf: ({ key }) => key,
-  nodesOf: () => [],
-  titleOf: shortName,
-  table: tableOf,
+  rows: listExtensionRows,
+  getKey: ({ key }) => key,
+  getNodes: () => [],
+  getTitle: shortName,
+  table: buildExtensionsTable,
   verdict: ({ nodes, cluster }) => ({
     text: counted(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
     gravity: 'plain',
   }),
-  remarks: ({ own }) => [remarkOf(own)],
+  remarks: ({ own }) => [buildDraftRemark(own)],
   none: 'no extensions or kernel arguments',
   waiting(input) {
-    const unread = unreadOf(input).map(nodeName);
+    const unread = listUnreadNodes(input).map(nodeName);
     const text =
       unread.length > 0
         ? `Waiting for ${listed(unread)}.`
@@ -156,8 +156,8 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
   },
   actions: [],
   head: () => [],
-  sections: (input) => [tableOf(input)],
-  warnings: (input) => unreadOf(input).map((node) => `the extensions of ${nodeName(node)} could not be read`),
+  sections: (input) => [buildExtensionsTable(input)],
+  warnings: (input) => listUnreadNodes(input).map((node) => `the extensions of ${nodeName(node)} could not be read`),
   json: (input) => ({
     nodes: nodesInView(input).map((node) => ({
       address: node.address,
@@ -168,7 +168,7 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
     })),
   }),
   exitCode(input) {
-    const unread = unreadOf(input).length;
+    const unread = listUnreadNodes(input).length;
     if (unread === input.nodes.length) return exitCodes.nothingRead;
     return unread > 0 ? exitCodes.notHealthy : exitCodes.healthy;
   },

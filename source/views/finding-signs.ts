@@ -11,10 +11,10 @@ type Sign = (typeof signs)[keyof typeof signs];
 type Signed = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
 
 /** A state gets the same glyph and tone as in the live view, however severely the doctor ranks it. */
-export function signOf({ name, key, gravity }: Signed): Sign {
+export function getFindingStyle({ name, key, gravity }: Signed): Sign {
   const isDegrading = key.startsWith('service:') || findingKinds[name].health === 'degraded';
   return signs[gravity === 'bad' && isDegrading ? 'warning' : gravity];
 }
 
 export const gravestSign = (problems: readonly Signed[]): Sign =>
-  problems.some((one) => signOf(one) === signs.bad) ? signs.bad : signs.warning;
+  problems.some((one) => getFindingStyle(one) === signs.bad) ? signs.bad : signs.warning;

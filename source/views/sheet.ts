@@ -114,12 +114,12 @@ export interface Sheet {
   readonly notes: readonly Detail[];
 }
 
-const textOf = ({ cells, words = '' }: SheetRow): string => `${cells.join(' ')} ${words}`.toLowerCase();
+const getSearchText = ({ cells, words = '' }: SheetRow): string => `${cells.join(' ')} ${words}`.toLowerCase();
 
 /** Returns the rows that contain all the words, together with their parent rows. */
 function kept(rows: readonly SheetRow[], words: readonly string[]): readonly SheetRow[] {
   const isHit = rows.map((row) => {
-    const text = textOf(row);
+    const text = getSearchText(row);
     return words.every((word) => text.includes(word));
   });
   // Scan upwards, because a less indented row above a match is its parent.

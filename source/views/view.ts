@@ -81,10 +81,10 @@ export interface View<Row, Own = null> {
   readonly filter?: string;
   rows(input: ViewInput<Own>): readonly Row[];
   /** The key must be unique and stable, so that the cursor stays on the row. */
-  keyOf(row: Row): string;
+  getKey(row: Row): string;
   /** Returns the addresses of the row's nodes, so that the page can open on the selected node's row. */
-  nodesOf(row: Row): readonly string[];
-  titleOf(row: Row): string;
+  getNodes(row: Row): readonly string[];
+  getTitle(row: Row): string;
   /** Returns true for the row on which the cursor starts. The default is the first row. */
   isInitial?(row: Row): boolean;
   /** Formats the same rows as a table. */

@@ -20,4 +20,4 @@ export type ViewName = keyof typeof views;
 export const viewNames = Object.keys(views) as readonly ViewName[];
 
 /** The row and reading types are erased, because only the view itself needs to know them. */
-export const viewOf = (name: ViewName): View<unknown, unknown> => views[name] as View<unknown, unknown>;
+export const getViewDefinition = (name: ViewName): View<unknown, unknown> => views[name] as View<unknown, unknown>;

@@ -2,7 +2,7 @@ import { bytesText } from '../domain/bytes.ts';
 import { durationText } from '../domain/duration.ts';
 import { type Failure, withoutDial } from '../domain/failure.ts';
 import { isOfTheView } from '../domain/health.ts';
-import { errorOf, type Loaded, lastValue } from '../domain/loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { isLinkUp, type Link } from '../domain/tabs/network.ts';
 import type { Two } from '../domain/tabs/processes.ts';
@@ -107,7 +107,7 @@ export function speedText({ speedMegabits }: Link): string {
 export const shortHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
 
 /** Returns null until the part has been read twice. */
-export function twoOf<T>({ loaded, at, previous }: PartReading<T>): Two<T> | null {
+export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>): Two<T> | null {
   const now = lastValue(loaded);
   if (now === null || at === null || previous === null) return null;
   return { now, at, before: previous.value, beforeAt: previous.at };
@@ -153,7 +153,7 @@ export function factRow(
 
 /** For an unresponsive node the cause is left out, because it is shown once above all values. */
 export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedText {
-  const error = errorOf(loaded);
+  const error = getLoadError(loaded);
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
   const isAway = contact.state === 'failing';

@@ -3,14 +3,14 @@ import { commands } from '../../source/commands/all.ts';
 import { readArguments } from '../../source/commands/arguments.ts';
 import { ownOptions, withSubcommands } from '../../source/commands/command.ts';
 import { examples } from '../../source/commands/examples.ts';
-import { helpOf } from '../../source/commands/help.ts';
+import { formatHelp } from '../../source/commands/help.ts';
 import type { LogsRequest } from '../../source/commands/logs/command.ts';
 import { readWanted } from '../../source/commands/logs/wanted.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 
 const pages = commands.flatMap(withSubcommands);
-const helpFor = (...words: readonly string[]): string => helpOf(readArguments([...words, '--help']).page);
+const helpFor = (...words: readonly string[]): string => formatHelp(readArguments([...words, '--help']).page);
 
 /** The arguments that a shell would pass to talos-tui. */
 function argumentsOf(line: string): readonly string[] {
@@ -24,7 +24,7 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
     const own = examples[name] ?? [];
     expect([2, 3]).toContain(own.length);
     for (const [, line] of own) {
-      expect(helpOf(page)).toContain(`$ ${line}\n`);
+      expect(formatHelp(page)).toContain(`$ ${line}\n`);
       const read = readArguments(argumentsOf(line));
       expect(read.page).toBe(page);
       // These are checked only when the command runs.
@@ -35,13 +35,13 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
 );
 
 it('lists every command and option, in at most 80 columns', () => {
-  const whole = helpOf(null);
+  const whole = formatHelp(null);
   for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
   for (const page of pages) {
     expect(whole).toContain(`\n  ${page.name} `);
-    for (const name of Object.keys(ownOptions(page))) expect(helpOf(page)).toContain(`--${name}`);
+    for (const name of Object.keys(ownOptions(page))) expect(formatHelp(page)).toContain(`--${name}`);
   }
-  const lines = [null, ...pages].flatMap((page) => helpOf(page).split('\n'));
+  const lines = [null, ...pages].flatMap((page) => formatHelp(page).split('\n'));
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { jumpHostOf } from '../../source/config/resolve.ts';
+import { resolveJumpHost } from '../../source/config/resolve.ts';
 import { type ConfigInput, configSchema } from '../../source/config/schema.ts';
 
 const of = (jump: string | undefined, config: ConfigInput = {}, context: string | null = 'homelab') =>
-  jumpHostOf({ jump }, configSchema.parse(config), context);
+  resolveJumpHost({ jump }, configSchema.parse(config), context);
 
 describe('the jump host', () => {
   it.each([
@@ -46,7 +46,7 @@ describe('the jump host', () => {
     expect(of('bastion', { jumpMode: 'remote' })?.mayForward).toBeUndefined();
     expect(of(undefined, { jumpHost })?.mayForward).toBeUndefined();
     const config = configSchema.parse({ jumpHost, jumpMode: 'remote' });
-    expect(jumpHostOf({ jumpMode: 'forward' }, config, null)).toMatchObject({
+    expect(resolveJumpHost({ jumpMode: 'forward' }, config, null)).toMatchObject({
       mode: 'forward',
       talosconfig: null,
     });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hostOf, isAddress, isAlike } from '../../source/domain/address.ts';
+import { isAddress, isAlike, toCanonicalHost } from '../../source/domain/address.ts';
 
 it.each([
   ['192.168.1.101', '192.168.1.101'],
@@ -13,7 +13,7 @@ it.each([
   ['https://[fd00::1]', 'fd00::1'],
   ['fe80::1%eth0', 'fe80::1%eth0'],
 ])('the host of %s is %s', (text, host) => {
-  expect(hostOf(text)).toBe(host);
+  expect(toCanonicalHost(text)).toBe(host);
 });
 
 it('tells addresses from names', () => {

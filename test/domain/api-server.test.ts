@@ -4,7 +4,7 @@ import { type ApiServerReadings, apiServerProblem } from '../../source/domain/he
 import type { ApiServerProblem } from '../../source/domain/node.ts';
 import type { Container, StaticPod } from '../../source/domain/tabs/containers.ts';
 import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
-import { snapshotOf } from '../../source/state/snapshot.ts';
+import { buildJsonSnapshot } from '../../source/state/snapshot.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
@@ -86,7 +86,7 @@ describe('health', () => {
   const clusterWith = (...problems: readonly (ApiServerProblem | null)[]) =>
     clusterOf(homelabNodes.slice(0, problems.length).map((node, at) => ({ ...node, apiServer: problems[at] ?? null })));
   const verdictWith = (...problems: readonly (ApiServerProblem | null)[]) =>
-    snapshotOf(clusterWith(...problems), readAt).cluster;
+    buildJsonSnapshot(clusterWith(...problems), readAt).cluster;
 
   it('6b: a control plane with such an API server is degraded, and fails the check', () => {
     const problems = [null, { kind: 'restarting', exitCode: 255 }, null] as const;

@@ -8,7 +8,7 @@ import {
   type VolumeStatus,
   viewDisks,
 } from '../../source/domain/disks.ts';
-import { fileSystemsOf } from '../../source/domain/file-systems.ts';
+import { listFileSystems } from '../../source/domain/file-systems.ts';
 
 const disk = (id: string, bytes: number | null = 10e9): Disk => ({
   ...{ id, path: `/dev/${id}`, model: null, serial: null, wwid: null, busPath: null, bytes },
@@ -51,7 +51,7 @@ describe('disks', () => {
         partition('/dev/dm-0', null, 'xfs'),
       ],
       volumes: [volume('EPHEMERAL', { path: '/dev/sda2', device: '/dev/dm-0' })],
-      fileSystems: fileSystemsOf(mounts),
+      fileSystems: listFileSystems(mounts),
     });
     expect(
       shown.map(({ id, isSystem, volumes }) => [

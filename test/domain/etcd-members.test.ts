@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdMember, summarizeEtcd } from '../../source/domain/etcd.ts';
-import { fragmentationOf, memberViews, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
+import { getFragmentationRatio, memberViews, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
 import { alarmAdvice, describeEtcd } from '../../source/domain/etcd-words.ts';
 import { type Loaded, loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, newNode } from '../../source/domain/node.ts';
@@ -148,7 +148,7 @@ describe('fragmentation', () => {
     [null, 5, null],
     [5, null, null],
   ])('%s with %s in use', (dbBytes, inUseBytes, expected) => {
-    const share = fragmentationOf({ ...etcdStatusOf('ryzen'), dbBytes, inUseBytes });
+    const share = getFragmentationRatio({ ...etcdStatusOf('ryzen'), dbBytes, inUseBytes });
     expect(share === null ? null : Number(share.toFixed(4))).toBe(expected);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { memberIdOf, summarizeEtcd } from '../../source/domain/etcd.ts';
+import { findEtcdMemberId, summarizeEtcd } from '../../source/domain/etcd.ts';
 import { loading } from '../../source/domain/loaded.ts';
 import type { EtcdStatus } from '../../source/domain/node.ts';
 import {
@@ -210,9 +210,11 @@ describe('the leader', () => {
 describe('the member of a node', () => {
   it('is what the node says, else the one with its name or address', () => {
     const silent = { etcdMemberId: loading, etcdStatus: loading, hostname: loading } as const;
-    expect(memberIdOf(homelabNode('intel'), null)).toBe(memberId('intel'));
-    expect(memberIdOf(makeNode('192.168.1.102', silent), homelabMembers)).toBe(memberId('intel'));
-    expect(memberIdOf(makeNode('10.0.0.9', { ...silent, hostname: 'm1mac' }), homelabMembers)).toBe(memberId('m1mac'));
-    expect(memberIdOf(makeNode('10.0.0.9', silent), homelabMembers)).toBeNull();
+    expect(findEtcdMemberId(homelabNode('intel'), null)).toBe(memberId('intel'));
+    expect(findEtcdMemberId(makeNode('192.168.1.102', silent), homelabMembers)).toBe(memberId('intel'));
+    expect(findEtcdMemberId(makeNode('10.0.0.9', { ...silent, hostname: 'm1mac' }), homelabMembers)).toBe(
+      memberId('m1mac'),
+    );
+    expect(findEtcdMemberId(makeNode('10.0.0.9', silent), homelabMembers)).toBeNull();
   });
 });

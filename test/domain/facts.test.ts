@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cpuPercent } from '../../source/domain/cpu.ts';
-import { errorOf, isNotAllowed, lastValue, loading, withError, withValue } from '../../source/domain/loaded.ts';
+import { getLoadError, isNotAllowed, lastValue, loading, withError, withValue } from '../../source/domain/loaded.ts';
 import { hasBooted } from '../../source/domain/node.ts';
 import { denied, makeNode, ok } from '../helpers/nodes.ts';
 
@@ -22,7 +22,7 @@ describe('a remote value', () => {
     const failed = withError(loading, timeout, 10);
     expect(failed).toEqual({ status: 'failed', at: 10, error: timeout });
     expect(withError(failed, refused, 20)).toEqual({ status: 'failed', at: 10, error: refused });
-    expect([lastValue(failed), errorOf(failed)]).toEqual([null, timeout]);
+    expect([lastValue(failed), getLoadError(failed)]).toEqual([null, timeout]);
   });
 
   it('keeps its object while nothing changes', () => {

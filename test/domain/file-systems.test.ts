@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fileSystemsOf, type Mount } from '../../source/domain/file-systems.ts';
+import { listFileSystems, type Mount } from '../../source/domain/file-systems.ts';
 
 const mount = (device: string, place: string, usedPercent: number | null, totalBytes = 1e11): Mount => ({
   device,
@@ -10,7 +10,7 @@ const mount = (device: string, place: string, usedPercent: number | null, totalB
 });
 
 const judged = (...mounts: readonly Mount[]) =>
-  fileSystemsOf(mounts).map(({ places, fullness }) => [places.join(' '), fullness]);
+  listFileSystems(mounts).map(({ places, fullness }) => [places.join(' '), fullness]);
 
 describe('file systems', () => {
   it('are listed once, /var by its name, and the fullest first', () => {
@@ -70,7 +70,7 @@ describe('file systems', () => {
 
 it('lists what is on a disk before a fuller file system of the kernel', () => {
   const sizes = { totalBytes: 1e9, availableBytes: 9e8 };
-  const all = fileSystemsOf([
+  const all = listFileSystems([
     { device: 'efivarfs', place: '/sys/firmware/efi/efivars', usedPercent: 11, ...sizes },
     { device: '/dev/vda4', place: '/var', usedPercent: 5, ...sizes },
   ]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { withClocks } from '../../source/domain/clocks.ts';
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
 import { assessCluster, assessEtcd } from '../../source/domain/health/cluster.ts';
-import { assessNode, countServices, lastEventOf, worst } from '../../source/domain/health.ts';
+import { assessNode, countServices, formatLastEvent, worst } from '../../source/domain/health.ts';
 import { loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, unasked } from '../../source/domain/node.ts';
 import {
@@ -292,7 +292,7 @@ describe('the worst', () => {
 });
 
 it('keeps a short last log in the event of an exit, but not a usage text', () => {
-  const exit = (log: string) => lastEventOf({ message: `task "etcd" failed: exit code 2 (last log "${log}")` });
+  const exit = (log: string) => formatLastEvent({ message: `task "etcd" failed: exit code 2 (last log "${log}")` });
   expect(exit('exec format error')).toBe('exit code 2 (last log "exec format error")');
   expect(exit('Usage:\\n\\n etcd [flags]')).toBe('exit code 2');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AuditLine, changesIn, placeChanges } from '../../source/domain/history.ts';
-import { identityOf } from '../../source/domain/machine.ts';
+import { getNodeIdentity } from '../../source/domain/machine.ts';
 import { pastChange } from '../helpers/history.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 
@@ -89,7 +89,7 @@ describe('the machine of a change', () => {
     placeChanges([pastChange(1, node, 'reboot', more)], [ryzen, intel]);
 
   it('is found by its id after two machines have swapped addresses', () => {
-    const [change] = placed(intel.address, { machine: identityOf(ryzen) ?? '' });
+    const [change] = placed(intel.address, { machine: getNodeIdentity(ryzen) ?? '' });
     expect(change?.node).toBe(ryzen.address);
   });
 

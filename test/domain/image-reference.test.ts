@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   emptySchematic,
-  factoryOf,
   formatImage,
-  installerOf,
+  getFactoryLocation,
   parseImage,
+  parseInstallerName,
 } from '../../source/domain/image-reference.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;
@@ -79,7 +79,7 @@ describe('installerOf', () => {
     ['harbor.lan:8443/talos/aws-installer-secureboot/ID:v1', 'aws-installer-secureboot', 'aws', true],
   ])('%s is of a factory', (text, name, platform, secureBoot) => {
     const reference = parsed(text.replace('ID', emptySchematic));
-    expect(installerOf(reference)).toEqual({
+    expect(parseInstallerName(reference)).toEqual({
       schematic: emptySchematic,
       name,
       platform,
@@ -91,7 +91,7 @@ describe('installerOf', () => {
   it.each(['ghcr.io/siderolabs/installer:v1.9.5', 'registry.lan:5000/ghcr/siderolabs/installer'])(
     '%s is stock',
     (text) => {
-      expect(installerOf(parsed(text))).toMatchObject({ schematic: null, isStock: true, secureBoot: false });
+      expect(parseInstallerName(parsed(text))).toMatchObject({ schematic: null, isStock: true, secureBoot: false });
     },
   );
 
@@ -101,11 +101,11 @@ describe('installerOf', () => {
     `factory.talos.dev/metal/${emptySchematic}:v1.9.5`,
     'factory.talos.dev/metal-installer/1234:v1.9.5',
   ])('%s tells nothing', (text) => {
-    expect(installerOf(parsed(text))).toBeNull();
+    expect(parseInstallerName(parsed(text))).toBeNull();
   });
 
   it('knows where the images of a factory lie', () => {
-    const place = (text: string) => factoryOf(parsed(text));
+    const place = (text: string) => getFactoryLocation(parsed(text));
     expect(place(`factory.talos.dev/metal-installer/${emptySchematic}:v1`)).toBe('factory.talos.dev');
     expect(place(`harbor.lan:8443/a/b/installer/${emptySchematic}`)).toBe('harbor.lan:8443/a/b');
     expect(place(`installer/${emptySchematic}`)).toBe('');

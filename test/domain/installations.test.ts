@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../source/domain/history.ts';
-import { installationsOf, nextBootOf } from '../../source/domain/installations.ts';
+import { inferInstallations, predictNextBoot } from '../../source/domain/installations.ts';
 import { bootedAt } from '../../source/domain/on-the-way.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
-import { diagnosisOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { failed, pastChange, succeeded } from '../helpers/history.ts';
 import { homelabNode, ok } from '../helpers/nodes.ts';
@@ -22,7 +22,7 @@ const upgrade = (minutes: number, version: string, end = succeeded) =>
 const rollback = (minutes: number) => pastChange(at(minutes), address, 'rollback', succeeded);
 const boot = (minutes: number, version: string) => ({ at: at(minutes), version });
 const known = (changes: readonly PastChange[], ...boots: readonly ReturnType<typeof boot>[]) =>
-  installationsOf(changes, boots, boot(0, running));
+  inferInstallations(changes, boots, boot(0, running));
 
 describe('the other installation', () => {
   it('is the one before an upgrade, and the one that a rollback has left', () => {
@@ -41,7 +41,7 @@ describe('the other installation', () => {
 });
 
 it('an unknown default only matters in the first boot after an upgrade that did not boot', () => {
-  const stateOf = (...what: Parameters<typeof known>) => nextBootOf(running, null, known(...what))?.state;
+  const stateOf = (...what: Parameters<typeof known>) => predictNextBoot(running, null, known(...what))?.state;
   expect(stateOf([upgrade(-5, newer)])).toBe('default unknown');
   expect(stateOf([upgrade(-30, newer)], boot(-20, running))).toBeUndefined();
   expect(stateOf([upgrade(-30, newer), rollback(-2)])).toBeUndefined();
@@ -99,7 +99,7 @@ describe('a plan', () => {
 describe('the doctor', () => {
   function found(defaultVersion: string, ...changes: readonly PastChange[]) {
     const { cluster, own } = doctorInput({ read: { intel: { defaultVersion } }, changes });
-    return diagnosisOf(cluster, own).groups.map(({ cause }) => `${cause.gravity} ${cause.name}`);
+    return selectDiagnosis(cluster, own).groups.map(({ cause }) => `${cause.gravity} ${cause.name}`);
   }
 
   it('names a default that did not boot, and does not advise another upgrade', () => {

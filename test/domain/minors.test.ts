@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../../source/domain/minors.ts';
+import {
+  compareMinors,
+  getMinorVersion,
+  isStable,
+  isVersion,
+  minorAfter,
+  minorDistance,
+} from '../../source/domain/minors.ts';
 
 describe('a version', () => {
   it.each([
@@ -9,13 +16,13 @@ describe('a version', () => {
     ['v1.10.0-alpha.0-12-gdeadbee', '1.10', false],
   ])('%s is of %s', (version, minor, stable) => {
     expect(isVersion(version)).toBe(true);
-    expect(minorOf(version)).toBe(minor);
+    expect(getMinorVersion(version)).toBe(minor);
     expect(isStable(version)).toBe(stable);
   });
 
   it.each(['latest', '', '1.13', 'v1.13', 'sha256:0123', 'v1.13.9.1', 'v01.2.3'])('%j is none', (text) => {
     expect(isVersion(text)).toBe(false);
-    expect(minorOf(text)).toBeNull();
+    expect(getMinorVersion(text)).toBeNull();
     expect(isStable(text)).toBe(false);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../source/domain/loaded.ts';
 import type { MachineStatus, Service } from '../../source/domain/node.ts';
-import { bootedAt, stuckOf } from '../../source/domain/on-the-way.ts';
+import { bootedAt, explainStuckBoot } from '../../source/domain/on-the-way.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const minute = 60_000;
@@ -30,7 +30,7 @@ const services = [
 ];
 
 const stuck = (machineStatus: MachineStatus, own: readonly Service[] = services) =>
-  stuckOf(homelabNode('m1mac', { machineStatus, services: own }), readAt);
+  explainStuckBoot(homelabNode('m1mac', { machineStatus, services: own }), readAt);
 
 it('names the service that keeps a machine from running, and why', () => {
   const reason = 'ext-qemu-guest-agent waiting for file /dev/virtio-ports/agent to exist';
@@ -49,7 +49,7 @@ it('takes a boot of a few minutes, and any other stage, for one that passes', ()
 it('reads the boot time by the clock of the node', () => {
   const facts = { machineStatus: booting({ bootMarker: booted(120) }), services };
   const node = { ...homelabNode('m1mac', facts), clockDifferenceMs: -118 * minute };
-  expect(stuckOf(node, readAt)).toBeNull();
+  expect(explainStuckBoot(node, readAt)).toBeNull();
 });
 
 it('does not take the health check of a service for a boot while the status of the machine is unread', () => {

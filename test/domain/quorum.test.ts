@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quorumOf } from '../../source/domain/quorum.ts';
+import { computeQuorum } from '../../source/domain/quorum.ts';
 
 describe('the quorum rule', () => {
   it.each([
@@ -18,17 +18,17 @@ describe('the quorum rule', () => {
     [5, 3, 3, true, 0],
     [5, 2, 3, false, 0],
   ])('%i voters, %i healthy', (voters, healthy, needed, held, tolerates) => {
-    expect(quorumOf(voters, healthy)).toEqual({ needed, held, tolerates });
+    expect(computeQuorum(voters, healthy)).toEqual({ needed, held, tolerates });
   });
 
   it('is kept by losing as many as it tolerates, and broken by one more', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 99 }), fc.nat(99), (voters, lost) => {
         const healthy = Math.max(0, voters - lost);
-        const { held, tolerates } = quorumOf(voters, healthy);
+        const { held, tolerates } = computeQuorum(voters, healthy);
         if (!held) return;
-        expect(quorumOf(voters, healthy - tolerates).held).toBe(true);
-        expect(quorumOf(voters, healthy - tolerates - 1).held).toBe(false);
+        expect(computeQuorum(voters, healthy - tolerates).held).toBe(true);
+        expect(computeQuorum(voters, healthy - tolerates - 1).held).toBe(false);
       }),
     );
   });

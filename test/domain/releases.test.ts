@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { compareMinors, isStable, minorDistance, minorOf } from '../../source/domain/minors.ts';
+import { compareMinors, getMinorVersion, isStable, minorDistance } from '../../source/domain/minors.ts';
 import {
   releases as current,
   extendReleases,
-  kubernetesPatchOf,
+  findLatestKubernetesPatch,
+  findRelease,
   latestStable,
-  releaseOf,
   releasesText,
 } from '../../source/domain/releases.ts';
 import { releases } from '../helpers/releases.ts';
@@ -21,12 +21,12 @@ describe('the release table', () => {
 
   it.each(current.releases)('has what belongs together of $minor', (release) => {
     const { minor, latest, tagged, kubernetes, kubernetesRange, oldestSource } = release;
-    expect(minorOf(latest)).toBe(minor);
+    expect(getMinorVersion(latest)).toBe(minor);
     expect(tagged).toMatch(/^\d{4}-\d{2}-\d{2}$/);
     expect((tagged ?? '') <= current.date).toBe(true);
     if (minor === '1.5') return;
     // By default the newest Kubernetes that it works with; six minors in all.
-    expect(minorOf(kubernetes ?? '')).toBe(kubernetesRange?.newest);
+    expect(getMinorVersion(kubernetes ?? '')).toBe(kubernetesRange?.newest);
     expect(minorDistance(kubernetesRange?.oldest ?? '', kubernetesRange?.newest ?? '')).toBe(5);
     expect(compareMinors(oldestSource ?? '', minor)).toBe(-1);
   });
@@ -54,7 +54,7 @@ describe('the release table', () => {
     ['v1.15.0', undefined],
     ['latest', undefined],
   ])('has for %s the release %s', (asked, minor) => {
-    expect(releaseOf(releases, asked)?.minor).toBe(minor);
+    expect(findRelease(releases, asked)?.minor).toBe(minor);
   });
 
   it.each([
@@ -64,15 +64,15 @@ describe('the release table', () => {
     ['1.37', null],
     ['1.23', null],
   ])('takes for Kubernetes %s the patch %s', (minor, patch) => {
-    expect(kubernetesPatchOf(releases, minor)).toBe(patch);
+    expect(findLatestKubernetesPatch(releases, minor)).toBe(patch);
   });
 });
 
 describe('the release table of config.json', () => {
   it('brings a newer patch, and keeps what is known of the minor but the day', () => {
     const extended = extendReleases(releases, [{ minor: '1.13', latest: 'v1.13.11' }]);
-    expect(releaseOf(extended, '1.13')).toEqual({
-      ...releaseOf(releases, '1.13'),
+    expect(findRelease(extended, '1.13')).toEqual({
+      ...findRelease(releases, '1.13'),
       latest: 'v1.13.11',
       tagged: null,
     });
@@ -111,13 +111,13 @@ describe('the release table of config.json', () => {
   it('makes a release of a pre-release, and its Kubernetes the one of that minor', () => {
     const extended = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.2', kubernetes: 'v1.37.1' }]);
     expect(latestStable(extended, '1.14')).toBe('v1.14.2');
-    expect(kubernetesPatchOf(extended, '1.37')).toBe('v1.37.1');
+    expect(findLatestKubernetesPatch(extended, '1.37')).toBe('v1.37.1');
   });
 
   it('corrects the patch that is known', () => {
     const kubernetesRange = { oldest: '1.33', newest: '1.37' };
     const extended = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.0-rc.1', kubernetesRange }]);
-    expect(releaseOf(extended, '1.14')).toEqual({ ...releaseOf(releases, '1.14'), kubernetesRange });
+    expect(findRelease(extended, '1.14')).toEqual({ ...findRelease(releases, '1.14'), kubernetesRange });
   });
 
   it('is overtaken by a newer table', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import {
   backupName,
-  ownershipOf,
+  getSnapshotOwnership,
   readSnapshotName,
   singleName,
   unfinishedName,
@@ -46,13 +46,13 @@ it.each([
   ['etcd-homelab-2026-99-01T02-30-05Z-r5.db', null],
 ])('%s: %s', (file, ownership) => {
   const name = readSnapshotName(file);
-  expect(name && ownershipOf(name, owner)).toBe(ownership);
+  expect(name && getSnapshotOwnership(name, owner)).toBe(ownership);
 });
 
 it('without a CA nothing is proven', () => {
   const keyless = { ...owner, key: null };
   const name = readSnapshotName(backupName(keyless, { at, revision: 5 }, false));
-  expect(name && ownershipOf(name, keyless)).toBe('likely');
+  expect(name && getSnapshotOwnership(name, keyless)).toBe('likely');
 });
 
 it('the role that Talos puts before a context is no part of the name', () => {

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
-import { choicesOf, getConfirmationWord } from '../../source/domain/run/choices.ts';
-import { hasSucceeded, turnOf } from '../../source/domain/run/turn.ts';
+import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
+import { getCurrentStep, hasSucceeded } from '../../source/domain/run/turn.ts';
 import type { Workload } from '../../source/domain/run/workloads.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
@@ -139,13 +139,13 @@ async function openCluster({ task }: RunKind): Promise<WholeLab> {
 function attend(program: Program, askedAt: Map<number, number>, now: number): 'going on' | 'stopped' {
   if (program.runner.getState().kind !== 'ours') return 'going on';
   const state = stateIn(program);
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (!askedAt.has(state.ticket)) askedAt.set(state.ticket, now);
   const waited = now - (askedAt.get(state.ticket) ?? now);
   if (state.phase === 'confirming' && turn && waited >= waitSeconds) {
     program.runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
   }
-  const isIdle = ['failed', 'paused'].includes(state.phase) || choicesOf(state).includes('override');
+  const isIdle = ['failed', 'paused'].includes(state.phase) || listAvailableChoices(state).includes('override');
   return state.phase === 'ended' || isIdle ? 'stopped' : 'going on';
 }
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { kubernetesVersionOf, talosVersionOf } from '../../source/domain/node-facts.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../source/domain/node-facts.ts';
 import { releases } from '../../source/domain/releases.ts';
-import { choicesOf } from '../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { type Stage, stagesTo } from '../../source/domain/upgrade-k8s/path.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
@@ -29,7 +29,7 @@ const goal = 'v1.37.1';
 async function nextStage({ state, feed }: WholeLab): Promise<Stage | undefined> {
   await passUntil(feed.readNow(new AbortController().signal));
   const nodes = selectNodes(state().nodes);
-  const running = { talos: nodes.map(talosVersionOf), kubernetes: nodes.map(kubernetesVersionOf) };
+  const running = { talos: nodes.map(getTalosVersion), kubernetes: nodes.map(getKubernetesVersion) };
   return stagesTo(goal, running, releases)[0];
 }
 
@@ -136,7 +136,7 @@ it('each known failure of a step has its verdict and a way out', async () => {
       ]),
     },
   ]);
-  expect(choicesOf(hung)).toEqual(['retry', 'reboot', 'skip', 'abort']);
+  expect(listAvailableChoices(hung)).toEqual(['retry', 'reboot', 'skip', 'abort']);
   runner.choose('reboot');
   const rebooted = await runToEnd(lab, program);
   expect(rebooted.nodes).toMatchObject([{ condition: 'reverted', reasons: [] }]);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, expect, it } from 'vitest';
-import { snapshotOf } from '../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
 import { folderFiles } from '../../source/simulator/folder.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
@@ -66,7 +66,7 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
 
 it('a silent control plane is given up by name before anything is wiped, and what cannot be saved is said', async () => {
   const lab = openLab({ faults: ['quorum-lost', 'node-down:m1mac', 'snapshot-fails:ryzen'] });
-  const backup = snapshotOf({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
+  const backup = buildSnapshotFile({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);
   const terminal = lab.view({ args: ['etcd', 'restore', 'backup.db'] });
   await terminal.waitFor(/m1mac .*is not responding\.\s+First try to start it again/, patience);

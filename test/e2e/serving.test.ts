@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hasUpgraded } from '../../source/commands/run/update-folder.ts';
-import { choicesOf } from '../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import {
@@ -39,7 +39,7 @@ it.each([
     const end = await runToEnd(lab, program);
     expect(end).toMatchObject({ phase: 'failed', at: 0 });
     expect(end.nodes[0]).toMatchObject({ condition: 'reverted', reasons: expect.arrayContaining([exited]) });
-    expect(choicesOf(end)).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(end)).toEqual(['retry', 'skip', 'abort']);
     expect(applied(lab)).toEqual([`${first} try`]);
     const world = () => lab.runner.world();
     await lab.until(() => world().nodes.every((node) => servesKubernetes(node, world())), 'serving', 60_000);

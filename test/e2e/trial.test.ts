@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { trialEndOf } from '../../source/domain/run/trial.ts';
+import { getTrialDeadline } from '../../source/domain/run/trial.ts';
 import { fileArgument } from '../../source/talosctl/private-file.ts';
 import { passUntil } from '../helpers/hands-lab.ts';
 import { applyRun, openWholeLab, stateIn } from '../helpers/whole-lab.ts';
@@ -23,7 +23,7 @@ it('somebody’s patch during a trial withdraws the question, and says that the 
   await asked('apply');
   program.runner.confirm(state().ticket, 'm1mac');
   await asked('keep');
-  expect(trialEndOf(state(), Date.now())).not.toBeNull();
+  expect(getTrialDeadline(state(), Date.now())).not.toBeNull();
 
   // It starts from what is active, and writes that to the disk.
   const patched = active.replace(/^( +)sysctls:\n/m, '$&$1    fs.file-max: "900000"\n');
@@ -34,5 +34,5 @@ it('somebody’s patch during a trial withdraws the question, and says that the 
     condition: 'not as planned',
     reasons: [expect.stringContaining('it is permanent and does not revert')],
   });
-  expect(trialEndOf(state(), Date.now())).toBeNull();
+  expect(getTrialDeadline(state(), Date.now())).toBeNull();
 });

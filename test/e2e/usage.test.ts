@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
-import { helpOf } from '../../source/commands/help.ts';
+import { formatHelp } from '../../source/commands/help.ts';
 import { cleanUp, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
@@ -54,7 +54,7 @@ describe.concurrent('wrong usage', () => {
 describe.concurrent('help and version', () => {
   it.each(['--help', '-h'])('%s prints the whole usage', async (flag) => {
     const ended = await runProgram(openSandbox(), [flag]);
-    expect(ended).toEqual({ exitCode: 0, signal: null, stdout: helpOf(null), stderr: '' });
+    expect(ended).toEqual({ exitCode: 0, signal: null, stdout: formatHelp(null), stderr: '' });
   });
 
   it.each(['--version', '-v'])('%s prints the version of the package', async (flag) => {

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { authorityOf } from '../../source/config/talosconfig.ts';
+import { getContextCa } from '../../source/config/talosconfig.ts';
 import { findSecrets, findSecretsFrom, secretsIn } from '../../source/folder/find-secrets.ts';
 import { copyOf } from '../helpers/folders.ts';
 
@@ -55,6 +55,6 @@ it('they are looked for at the usual places, and not in all of a repository', as
 
 it('a talosconfig names its cluster by the same certificate', () => {
   const talosconfig = 'context: a\ncontexts:\n  a:\n    ca: Q0E=\n    key: S0VZ\n  b: {}\n';
-  expect(authorityOf(talosconfig, 'a')).toBe('Q0E=');
-  expect([authorityOf(talosconfig, 'b'), authorityOf(': :\n-', 'a')]).toEqual([null, null]);
+  expect(getContextCa(talosconfig, 'a')).toBe('Q0E=');
+  expect([getContextCa(talosconfig, 'b'), getContextCa(': :\n-', 'a')]).toEqual([null, null]);
 });

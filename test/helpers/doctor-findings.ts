@@ -1,4 +1,4 @@
-import { diagnosisOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { type Case, doctorInput } from './doctor.ts';
 import { readAt } from './nodes.ts';
 
@@ -12,10 +12,10 @@ export const every = (gap: number, count: number, last = 1): number[] =>
 
 export function causesOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own).groups.map(({ cause }) => cause);
+  return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause);
 }
 
 export function noticesOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own).notices.map(({ cause }) => cause);
+  return selectDiagnosis(cluster, own).notices.map(({ cause }) => cause);
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { begin } from '../../source/domain/run/machine.ts';
-import { runPlanOf } from '../../source/domain/run/plan-run.ts';
+import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import type { RunNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateEnd, GateOptions } from '../../source/run-step/run-gate.ts';
@@ -197,7 +197,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
     begin(changes = {}) {
       const input = planInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now());
       const made = makePlan(input);
-      const plan = runPlanOf(made, input, { soak: 0, gateCommand: null, gateRetries: 2 });
+      const plan = buildUpgradeRunPlan(made, input, { soak: 0, gateCommand: null, gateRetries: 2 });
       if (!plan) throw new Error(`no run: ${made.verdict}`);
       return begin({ ...plan, ...changes }).state;
     },

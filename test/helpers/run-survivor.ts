@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import { turnOf } from '../../source/domain/run/turn.ts';
+import { getCurrentStep } from '../../source/domain/run/turn.ts';
 import type { Condition, RunState } from '../../source/domain/run/types.ts';
 import { type Fault, parseFault } from '../../source/simulator/practice.ts';
 import type { JsonSnapshot } from '../../source/state/snapshot.ts';
@@ -162,7 +162,7 @@ async function openSurvivor(): Promise<Survivor> {
   async function act(what: 'confirm' | 'choose' | 'abort'): Promise<void> {
     if (what === 'abort') return beginAnew();
     const state = stateOf(lab);
-    const turn = state && turnOf(state);
+    const turn = state && getCurrentStep(state);
     if (!state || !turn) throw new Error('nobody is asked for');
     if (what === 'confirm') {
       await user.asked(turn.node.name);
@@ -190,7 +190,7 @@ async function openSurvivor(): Promise<Survivor> {
 
 /** Whether the installer goes on without its talosctl is not known: it is waited for, for ten minutes. */
 const isLongWait = (state: RunState | null): boolean =>
-  state?.phase === 'working' && turnOf(state)?.own.condition === 'perhaps installed';
+  state?.phase === 'working' && getCurrentStep(state)?.own.condition === 'perhaps installed';
 
 const isLeft = (kills: readonly Victim[]): boolean => kills.includes('talos-tui') || kills.includes('terminal');
 
@@ -208,7 +208,7 @@ function isReported(lab: RunPractice): boolean {
 
 function nodeOf(lab: RunPractice): string | null {
   const state = stateOf(lab);
-  return (state && turnOf(state)?.node.name) ?? null;
+  return (state && getCurrentStep(state)?.node.name) ?? null;
 }
 
 /** What brings a node that has failed on, by its condition. */

@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
-import { leftRunningOf } from '../../source/domain/run/left-running.ts';
+import { describeRunLeftovers } from '../../source/domain/run/left-running.ts';
 import { advance, begin } from '../../source/domain/run/machine.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../source/domain/run/types.ts';
 import type { RunProgress, RunView } from '../../source/state/run/run-view.ts';
@@ -128,7 +128,7 @@ export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string 
     },
     leftRunning: () => {
       const now = state();
-      return now ? leftRunningOf(now) : [];
+      return now ? describeRunLeftovers(now) : [];
     },
   };
 }

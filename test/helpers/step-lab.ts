@@ -5,11 +5,11 @@ import { vi } from 'vitest';
 import { followStep } from '../../source/run-step/follow-step.ts';
 import { type ProcessIdentity, toIdentity } from '../../source/run-step/process-identity.ts';
 import {
+  findWriterPids,
   type StepCommand,
   type StepState,
   stateOfStep,
   stepFiles,
-  writersOf,
 } from '../../source/run-step/step-state.ts';
 
 const helper = (name: string): string => path.join(import.meta.dirname, name);
@@ -90,7 +90,7 @@ export function openStepLab(environment: Readonly<Record<string, string>> = {}):
     async remove() {
       letGo();
       await vi.waitFor(() => {
-        if (writersOf(files.stdout).length > 0) throw new Error('talosctl still runs');
+        if (findWriterPids(files.stdout).length > 0) throw new Error('talosctl still runs');
       }, patience);
       rmSync(root, { recursive: true, force: true });
     },

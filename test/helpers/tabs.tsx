@@ -2,8 +2,8 @@ import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../source/domain/failure.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { type PartReading, readingOf, type TabsState } from '../../source/state/tabs/tab-store.ts';
-import { partOf, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
+import { getPart, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
 import { initialChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
@@ -26,7 +26,7 @@ export function partValue(
   now: number = readAt,
   asked: readonly string[] = [ryzen],
 ): unknown {
-  const own = partOf(part);
+  const own = getPart(part);
   if (own.kind === 'stream') return own.take(own.initial, stdout);
   const parsed = own.reader(words).parse(stdout, asked, () => true, now);
   const value = parsed.values.get(ryzen);
@@ -67,7 +67,7 @@ export function recordedReadings(
   const wanted = tabs[tab].parts(choices, node);
   return Object.fromEntries(
     wanted.flatMap((one) => {
-      const own = partOf(one.part);
+      const own = getPart(one.part);
       const command = own.kind === 'stream' ? own.command(one.words) : own.reader(one.words).command;
       const words = command.join(' ');
       const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
@@ -101,7 +101,7 @@ export function tabInput(
     node,
     cluster: state,
     choices: { ...initialChoices, ...choices },
-    read: (part, words) => readingOf({ readings }, part, words),
+    read: (part, words) => getPartReading({ readings }, part, words),
     now: readAt,
   };
 }

@@ -9,8 +9,8 @@ import { noChoices } from '../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { releases } from '../../source/domain/releases.ts';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
-import { powerRunPlan, runPlanOf } from '../../source/domain/run/plan-run.ts';
-import { turnOf } from '../../source/domain/run/turn.ts';
+import { buildUpgradeRunPlan, powerRunPlan } from '../../source/domain/run/plan-run.ts';
+import { getCurrentStep } from '../../source/domain/run/turn.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
@@ -219,7 +219,7 @@ export async function talosRun(
   const choices = { ...noChoices, leftOut, target: { version: target, image: null } };
   const input = planInput(lab.state(), program.surveyStore.getState(), choices, releases, Date.now());
   const made = makePlan(input);
-  const plan = runPlanOf(made, input, options);
+  const plan = buildUpgradeRunPlan(made, input, options);
   if (plan) return plan;
   throw new Error(JSON.stringify(made.checks.filter(({ status }) => status === 'blocked' || status === 'reading')));
 }
@@ -241,7 +241,7 @@ export function isReported({ runner }: Program): boolean {
 export async function runToEnd(lab: WholeLab, program: Program): Promise<RunState> {
   const isOver = (): boolean => {
     const state = stateIn(program);
-    const turn = turnOf(state);
+    const turn = getCurrentStep(state);
     if (state.phase === 'confirming' && turn) {
       program.runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
     }

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { endStep } from '../../source/run-step/end-step.ts';
-import { processIdentityOf } from '../../source/run-step/process-identity.ts';
+import { getProcessIdentity } from '../../source/run-step/process-identity.ts';
 import { startStep } from '../../source/run-step/start-step.ts';
 import { settleStep, stepFiles } from '../../source/run-step/step-state.ts';
 import { openStepLab, type StepLab } from '../helpers/step-lab.ts';
@@ -74,7 +74,7 @@ describe('a pid that somebody else has now', () => {
   it('on another machine cannot be looked at, and gets no signal either', async () => {
     await begin();
     await killSupervisorAndTalosctl();
-    const own = processIdentityOf(process.pid);
+    const own = getProcessIdentity(process.pid);
     writeFileSync(stepFiles(lab.folder).child, JSON.stringify({ ...own, host: 'elsewhere' }));
     expect((await endStep(lab.folder)).kind).toBe('running');
   });

@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import {
-  presenceOf,
-  processIdentityOf,
+  getProcessIdentity,
+  getProcessStatus,
   readPs,
   readStartTimeFromPs,
   toIdentity,
@@ -13,31 +13,31 @@ import {
 
 describe('a process', () => {
   it('is told from another one by when it started, and where it runs', () => {
-    const own = processIdentityOf(process.pid);
+    const own = getProcessIdentity(process.pid);
     if (own === null) throw new Error('this very process is not seen');
-    expect(presenceOf(own)).toBe('alive');
-    expect(presenceOf({ ...own, startedAt: `${own.startedAt}1` })).toBe('gone');
-    expect(presenceOf({ ...own, host: 'elsewhere' })).toBe('elsewhere');
+    expect(getProcessStatus(own)).toBe('alive');
+    expect(getProcessStatus({ ...own, startedAt: `${own.startedAt}1` })).toBe('gone');
+    expect(getProcessStatus({ ...own, host: 'elsewhere' })).toBe('elsewhere');
   });
 
   it.runIf(existsSync('/etc/machine-id'))('is not taken for one of another machine of the same name', () => {
-    const own = processIdentityOf(process.pid);
+    const own = getProcessIdentity(process.pid);
     if (own === null) throw new Error('this very process is not seen');
     const [name = '', id = ''] = own.host.split('/');
     expect(name).toBe(hostname());
     expect(id).toMatch(/^[0-9a-f]{8}$/);
     const boot = '11111111-2222-3333-4444-555555555555:99';
-    expect(presenceOf({ ...own, startedAt: boot, host: `${name}/00000000` })).toBe('elsewhere');
+    expect(getProcessStatus({ ...own, startedAt: boot, host: `${name}/00000000` })).toBe('elsewhere');
   });
 
   it('is gone once it has ended', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
-    const identity = processIdentityOf(child.pid ?? 0);
+    const identity = getProcessIdentity(child.pid ?? 0);
     if (identity === null) throw new Error('the child is not seen');
     child.kill('SIGKILL');
     await once(child, 'exit');
-    expect(presenceOf(identity)).toBe('gone');
-    expect(processIdentityOf(identity.pid)).toBeNull();
+    expect(getProcessStatus(identity)).toBe('gone');
+    expect(getProcessIdentity(identity.pid)).toBeNull();
     expect(readStartTimeFromPs(identity.pid)).toBe('gone');
   });
 

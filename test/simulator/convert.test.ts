@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { derivedChanges } from '../../source/domain/apply/derived.ts';
 import { derivedValues } from '../../source/domain/apply/derived-values.ts';
-import { changesOf, comparedTypes, derivedFrom } from '../../source/domain/convert/derived.ts';
+import { comparedTypes, derivedFrom, diffDerivedValues } from '../../source/domain/convert/derived.ts';
 import { convertFolder } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { upgradedScenario } from '../../source/simulator/clusters.ts';
@@ -79,7 +79,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
   const after = await derived();
   const port = 'kubelet kubelet: config.staticPodURL';
   expect(after[port]).not.toBe(before[port]);
-  expect(changesOf(before, after)).toEqual([]);
+  expect(diffDerivedValues(before, after)).toEqual([]);
 });
 
 it('a node of Talos 1.13 does not know the new documents', async () => {

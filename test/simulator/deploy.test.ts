@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bareScenario } from '../../source/simulator/bare/machines.ts';
-import { fingerprintOf } from '../../source/simulator/checksums.ts';
+import { getCertFingerprint } from '../../source/simulator/checksums.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { generateAll, openWorkbench, recordedMachines } from '../helpers/bare-machines.ts';
 import { readRecordings } from '../helpers/recordings.ts';
@@ -66,7 +66,7 @@ describe('a machine that gets its first configuration', () => {
     await generateAll(bench, [ryzen]);
     const apply = (fingerprint: string) =>
       bench.run(`apply-config --insecure --cert-fingerprint ${fingerprint} -n ${ryzen} -f ryzen.yaml`);
-    const [one, other] = (bareScenario(start).bare ?? []).map(({ node }) => fingerprintOf(node));
+    const [one, other] = (bareScenario(start).bare ?? []).map(({ node }) => getCertFingerprint(node));
     expect(await apply(other ?? '')).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining("leaf peer certificate doesn't match the provided fingerprints"),

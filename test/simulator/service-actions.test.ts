@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { eventsOf } from '../../source/simulator/events.ts';
+import { listRuntimeEvents } from '../../source/simulator/events.ts';
 import { agedScenario } from '../../source/simulator/practice.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';
@@ -63,7 +63,7 @@ describe('a service that is restarted', () => {
       const world = worldAt(homelab(start), actions, at);
       const state = world.byName.get(ryzen);
       if (!state) throw new Error('there is no ryzen');
-      const reported = eventsOf(world, state).filter((event) => event.at > start);
+      const reported = listRuntimeEvents(world, state).filter((event) => event.at > start);
       expect(reported.map(({ message }) => message.replace(/PID \d+/, 'PID N'))).toEqual([
         'STOPPING: Sending SIGTERM to task kubelet (container kubelet)',
         'ready: false, unmet conditions: [services]',

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { agedScenario } from '../../source/simulator/clusters.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
-import { partOf } from '../../source/talosctl/tabs/parts.ts';
+import { getPart } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 async function diagnosticsOf(node: string, broken: string): Promise<unknown> {
-  const part = partOf('diagnostics');
+  const part = getPart('diagnostics');
   if (part.kind !== 'read') throw new Error('it is not read');
   const { command, parse } = part.reader([]);
   const scenario = { ...homelab(start), faults: [{ name: 'request-pending', node: broken } as const] };

@@ -4,7 +4,7 @@ import { type Connection, isListening } from '../../source/domain/tabs/connectio
 import type { DeviceCounters, Link, Route } from '../../source/domain/tabs/network.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { type PartName, partOf } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -15,7 +15,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read<T>(name: PartName, node: string, scenario: Scenario, after = 0, words: string[] = []): Promise<T> {
-  const part = partOf(name);
+  const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader(words);
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario, now: start + after });

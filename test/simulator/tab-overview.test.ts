@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { TimeCheck } from '../../source/domain/tabs/overview.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { type PartName, partOf } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -13,7 +13,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read(name: PartName, node: string, scenario: Scenario, now: number): Promise<unknown> {
-  const part = partOf(name);
+  const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader([]);
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario, now });

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { snapshotOf } from '../../source/simulator/etcd-data.ts';
-import { nodesIn, revisionOf } from '../../source/state/etcd-database.ts';
+import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
+import { nodesIn, readSnapshotRevision } from '../../source/state/etcd-database.ts';
 import { checkRestorable } from '../../source/state/snapshot-file.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
 
@@ -21,7 +21,7 @@ function written(content: Buffer | string): string {
 const { signal } = new AbortController();
 const check = (content: Buffer | string) => checkRestorable(written(content), signal);
 const recorded = (name: string): Buffer => gunzipSync(readFileSync(`test/fixtures/etcd/${name}.db.gz`));
-const practice = snapshotOf({ at: 0, cordoned: [], deleted: [], hostnames: ['ryzen'], revision: 70_000 });
+const practice = buildSnapshotFile({ at: 0, cordoned: [], deleted: [], hostnames: ['ryzen'], revision: 70_000 });
 
 describe.each([
   ['a snapshot of the real etcd', recorded('snapshot'), 64, false],
@@ -107,7 +107,7 @@ it('a practice snapshot of an earlier version, whose pages had no numbers, still
 
 it.each(['', 'a text', snapshotFile(), Buffer.alloc(9216, 255)])('other files are none: %#', async (content) => {
   expect(await check(content)).toHaveProperty('kind', 'other');
-  expect(await revisionOf(written(content))).toBeNull();
+  expect(await readSnapshotRevision(written(content))).toBeNull();
 });
 
 it('nodes are found, also where a piece of the file ends', async () => {

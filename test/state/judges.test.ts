@@ -4,20 +4,20 @@ import { createStore } from 'zustand/vanilla';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import { type FindingName, findingKinds, healthWith } from '../../source/domain/finding-kinds.ts';
-import { gravityOf } from '../../source/domain/health.ts';
+import { getHealthSeverity } from '../../source/domain/health.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
-import { bootMarkerOf, type NodeRecord, nodeName } from '../../source/domain/node.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
-import { disturbancesOf, observeCluster } from '../../source/domain/run/disturbances.ts';
+import { listDisturbances, observeCluster } from '../../source/domain/run/disturbances.ts';
 import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
-import { listHealthProblems, observationOf } from '../../source/domain/run/health.ts';
-import { noteWorkloads, regressionsOf, workloadReadingOf } from '../../source/domain/run/workloads.ts';
+import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
+import { buildWorkloadReading, findWorkloadRegressions, noteWorkloads } from '../../source/domain/run/workloads.ts';
 import { watchSpells } from '../../source/domain/timeline/observe.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { publishProblems } from '../../source/state/doctor/publish.ts';
-import { diagnosisOf, selectDiagnosedNodes } from '../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
 import { otherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
@@ -49,7 +49,7 @@ const status = (more: object) => (name: Name) => ({
     stage: 'running',
     ready: false,
     unmetConditions: [],
-    bootMarker: bootMarkerOf(homelabNode(name)),
+    bootMarker: getBootMarker(homelabNode(name)),
     ...more,
   },
 });
@@ -162,9 +162,9 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
     services: lastValue(services) ?? undefined,
     kubernetes: lastValue(kubernetes),
   };
-  const seen = observationOf({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
+  const seen = buildObservation({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
   const readingOf = (one: NodeRecord) =>
-    workloadReadingOf({
+    buildWorkloadReading({
       record: one,
       kubernetesName: name,
       pods: { workloads: [], deletedDaemonSets: [] },
@@ -178,14 +178,14 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
-    ...regressionsOf(noteWorkloads(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
+    ...findWorkloadRegressions(noteWorkloads(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
     ...judgeFaults(noteFaults(before), after, true).problems,
   ];
 }
 
 function pausesRun({ cluster }: Examined): boolean {
   const look = (state: ClusterState) => observeCluster(selectNodes(state.nodes), selectEtcd(state));
-  return disturbancesOf(look(healthy.cluster), look(cluster), null).length > 0;
+  return listDisturbances(look(healthy.cluster), look(cluster), null).length > 0;
 }
 
 function tabOf({ cluster }: Examined, name: Name): string {
@@ -197,8 +197,8 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
   const { cluster } = now;
   const row = findingKinds[problem.name];
   const header = selectClusterVerdict(cluster);
-  expect(gravityOf(header.health), 'header').toBeGreaterThanOrEqual(
-    Math.min(gravityOf(healthWith(problem)), gravityOf('degraded')),
+  expect(getHealthSeverity(header.health), 'header').toBeGreaterThanOrEqual(
+    Math.min(getHealthSeverity(healthWith(problem)), getHealthSeverity('degraded')),
   );
   expect(header.reasons.join(), 'header').toContain(name);
   const checks = [...selectTalosChecks(cluster), ...otherProblemChecks(cluster)];
@@ -218,7 +218,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
 }
 
 const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
-  diagnosisOf(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
+  selectDiagnosis(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
 
 it.each([
   ['cordon', (name: Name) => ({ kubernetes: { name, ready: true, cordoned: true } })],

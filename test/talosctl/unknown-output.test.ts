@@ -5,7 +5,7 @@ import { type Client, createClient } from '../../source/talosctl/client.ts';
 import { noWatchRead, readWatch } from '../../source/talosctl/parse/any-resource.ts';
 import { noEventsRead, readEvents } from '../../source/talosctl/parse/events.ts';
 import type { Reading } from '../../source/talosctl/reading.ts';
-import { type PartName, partOf, parts } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName, parts } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -57,7 +57,7 @@ const reads: readonly (readonly [string, Read])[] = [
   ...each(facts, (fact) => (client) => client.readFact(fact, [node], via)),
   ...each(surveys, (fact) => (client) => client.readSurvey(fact, [node], via)),
   ...each(parts, (part) => (client) => client.readPart({ part, words: ['word'] }, [node], via)).filter(
-    ([part]) => partOf(part).kind !== 'stream' && !freeText.includes(part),
+    ([part]) => getPart(part).kind !== 'stream' && !freeText.includes(part),
   ),
   ...(
     ['readMembers', 'readEtcdMembers', 'readClusterName', 'readClusterId', 'readContainers', 'readBootId'] as const

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import {
   type Background,
   backgroundHint,
-  backgroundOf,
   bars,
+  classifyBackgroundColour,
   palettes,
-  themeOf,
+  resolveTheme,
   tints,
 } from '../../source/terminal/theme.ts';
 
@@ -106,17 +106,17 @@ const modern = { TERM: 'xterm-256color' };
 
 describe('a theme', () => {
   it('has its own colours, and replaces faint text with a colour', () => {
-    const dark = themeOf('dark', null, modern);
+    const dark = resolveTheme('dark', null, modern);
     expect(['', '1', '1;31', '2', '2;31', '7'].map(dark)).toEqual(['', '1', '1;38;5;210', '38;5;248', '38;5;210', '7']);
   });
 
   it('shades the selected row, which keeps its colours', () => {
-    const dark = themeOf('dark', null, modern);
+    const dark = resolveTheme('dark', null, modern);
     expect(['44', '32;44', '31;45'].map(dark)).toEqual(['48;5;237', '38;5;114;48;5;237', '38;5;210;48;5;237']);
   });
 
   it('draws it in the colours of the opposite palette with high contrast', () => {
-    const dark = themeOf('high-contrast', 'dark', modern);
+    const dark = resolveTheme('high-contrast', 'dark', modern);
     expect(['44', '32;44', '31;45'].map(dark)).toEqual(['38;5;16;48;5;255', '38;5;22;48;5;255', '38;5;217']);
   });
 
@@ -128,7 +128,7 @@ describe('a theme', () => {
     ['high-contrast', 'light', '38;5;88'],
     ['high-contrast', 'dark', '38;5;217'],
   ] as const)('%s on a %s background', (name, background, red) => {
-    expect(themeOf(name, background, modern)('31')).toBe(red);
+    expect(resolveTheme(name, background, modern)('31')).toBe(red);
   });
 
   it.each([
@@ -136,24 +136,24 @@ describe('a theme', () => {
     ['the terminal has sixteen colours', 'light', 'light', { TERM: 'xterm' }],
     ['the terminal is a console', 'dark', 'dark', { TERM: 'linux' }],
   ] as const)('keeps the colours of the terminal if %s', (_, name, background, environment) => {
-    const theme = themeOf(name, background, environment);
+    const theme = resolveTheme(name, background, environment);
     expect(['1;31', '2', '44', '32;44', '7;44'].map(theme)).toEqual(['1;31', '2', '7', '7', '4;7']);
     // The whole bar of a row with a problem has its colour.
     expect(['43', '2;43', '33;41', '31;45'].map(theme)).toEqual(['7;33', '7;33', '7;31', '31']);
   });
 
   it('has no faint text with high contrast, whatever the terminal', () => {
-    const theme = themeOf('high-contrast', null, modern);
+    const theme = resolveTheme('high-contrast', null, modern);
     expect(['1;31', '2', '90', '44'].map(theme)).toEqual(['1;31', '', '', '7']);
   });
 
   it('has no colours with NO_COLOR, but an inverse row', () => {
-    const theme = themeOf('dark', 'dark', { ...modern, NO_COLOR: '1' });
+    const theme = resolveTheme('dark', 'dark', { ...modern, NO_COLOR: '1' });
     expect(['1;31', '2', '44', '1;33;44'].map(theme)).toEqual(['1', '', '7', '1;7']);
   });
 
   it('has no styles on a VT100', () => {
-    const theme = themeOf('auto', null, { TERM: 'vt100' });
+    const theme = resolveTheme('auto', null, { TERM: 'vt100' });
     expect(['1;31', '2', '44'].map(theme)).toEqual(['', '', '']);
   });
 });
@@ -169,7 +169,7 @@ describe('the background', () => {
     ['?', null],
     ['', null],
   ])('%s is %s', (colour, expected) => {
-    expect(backgroundOf(colour)).toBe(expected);
+    expect(classifyBackgroundColour(colour)).toBe(expected);
   });
 
   it.each([

@@ -4,7 +4,7 @@ import { pageNames } from '../../source/ui/core/page-names.ts';
 import { isMinorKey, keysByUse } from '../../source/ui/help/key-order.ts';
 import { placeKeyLines } from '../../source/ui/help/place-keys.ts';
 import { briefly } from '../../source/ui/text/briefly.ts';
-import { textOf } from '../../source/ui/text/lines.ts';
+import { lineToText } from '../../source/ui/text/lines.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
@@ -33,7 +33,7 @@ it('fits 80 by 24 on every page, with all keys but the minor ones', async () => 
       ...screen.view,
       getState: () => ({ ...nodes, ...(isPane ? { pane: place } : { pages: [place] }) }),
     };
-    const lines = placeKeyLines({ ...screen, view, bindings }, 80, 20).map(textOf);
+    const lines = placeKeyLines({ ...screen, view, bindings }, 80, 20).map(lineToText);
     expect(lines.length, place).toBeLessThanOrEqual(20);
     expect(Math.max(...lines.map(displayWidth)), place).toBeLessThanOrEqual(80);
     const missing = keysByUse(bindings, place)

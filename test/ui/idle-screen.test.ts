@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { timeSince } from '../../source/domain/age.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
-import { noticeOf } from '../../source/ui/components/notice.tsx';
+import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { stateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { listedOrder } from '../../source/ui/format/rows.ts';
@@ -20,7 +20,7 @@ it('says the same for ten minutes in which nothing changes, though everything is
     const services = Object.values(state.nodes.byId).flatMap((node) => lastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
-      notice: noticeOf(state, [], null),
+      notice: pickClusterNotice(state, [], null),
       cells,
       services: services.map((one) => [stateLine(one, 80), timeSince(one.changedAt, state.clock)]),
     });

@@ -5,10 +5,10 @@ import { keyLabel } from '../../source/domain/own-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { deployPages, tabPages } from '../../source/ui/core/page-names.ts';
 import type { Focus } from '../../source/ui/core/view-state.ts';
-import { groupOfFocus, groupsOf } from '../../source/ui/help/key-words.ts';
+import { getKeyGroups, groupOfFocus } from '../../source/ui/help/key-words.ts';
 import { bindingFor, bindings } from '../../source/ui/keys/keymap.ts';
 import { footerLine } from '../../source/ui/screens/footer.tsx';
-import { textOf } from '../../source/ui/text/lines.ts';
+import { lineToText } from '../../source/ui/text/lines.ts';
 import { viewNames } from '../../source/views/views.ts';
 
 const focuses = Object.keys(groupOfFocus) as readonly Focus[];
@@ -58,10 +58,10 @@ it.each([
 });
 
 it('every binding is listed in a group', () => {
-  for (const binding of bindings) expect(groupsOf(binding).length).toBeGreaterThan(0);
+  for (const binding of bindings) expect(getKeyGroups(binding).length).toBeGreaterThan(0);
   const listed = (key: string, focus: Focus) => {
     const binding = bindingFor(key, focus);
-    return binding ? groupsOf(binding) : [];
+    return binding ? getKeyGroups(binding) : [];
   };
   expect(listed('enter', 'table')).toEqual(['nodes']);
   expect(listed('l', 'table')).toEqual(['nodes', 'services']);
@@ -79,7 +79,7 @@ it('every binding is listed in a group', () => {
   expect(listed('q', 'quit')).toEqual(['quit']);
 });
 
-const footerText = (...input: Parameters<typeof footerLine>): string => textOf(footerLine(...input));
+const footerText = (...input: Parameters<typeof footerLine>): string => lineToText(footerLine(...input));
 
 it('the footer has what fits, the way out first', () => {
   expect(footerText('table', 80, () => ({ canAct: true, isUrgent: false }))).toBe(

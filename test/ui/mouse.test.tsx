@@ -30,7 +30,7 @@ async function openMouse(options: AppFrameOptions = {}, state: ClusterState = ho
     await app.press('');
   };
   /** Where the text is on the screen. */
-  const placeOf = (text: string) => {
+  const locate = (text: string) => {
     const rows = app.lastFrame().split('\n');
     const row = rows.findIndex((one) => one.includes(text));
     if (row < 0) throw new Error(`not on the screen: ${text}\n${app.lastFrame()}`);
@@ -39,9 +39,9 @@ async function openMouse(options: AppFrameOptions = {}, state: ClusterState = ho
   return {
     app,
     send,
-    placeOf,
-    click: (text: string) => send({ kind: 'press', ...placeOf(text) }, { kind: 'release', ...placeOf(text) }),
-    turn: (kind: 'wheel up' | 'wheel down', text: string) => send({ kind, ...placeOf(text) }),
+    locate,
+    click: (text: string) => send({ kind: 'press', ...locate(text) }, { kind: 'release', ...locate(text) }),
+    turn: (kind: 'wheel up' | 'wheel down', text: string) => send({ kind, ...locate(text) }),
   };
 }
 
@@ -94,8 +94,8 @@ describe('the panes', () => {
   });
 
   it('share the lines as the line between them is dragged, within their limits', async () => {
-    const { app, send, placeOf } = await openMouse(size, many);
-    const line = () => placeOf('─ ryzen').row;
+    const { app, send, locate } = await openMouse(size, many);
+    const line = () => locate('─ ryzen').row;
     const before = line();
     const dragTo = (row: number) =>
       send(
@@ -118,10 +118,10 @@ describe('the panes', () => {
   });
 
   it('can be dragged by the rule that ends the table, too', async () => {
-    const { send, placeOf } = await openMouse(size, many);
-    const { row, column } = placeOf('of 100');
+    const { send, locate } = await openMouse(size, many);
+    const { row, column } = locate('of 100');
     await send({ kind: 'press', row, column }, { kind: 'drag', row: row - 5, column });
-    expect(placeOf('of 100').row).toBe(row - 5);
+    expect(locate('of 100').row).toBe(row - 5);
   });
 });
 

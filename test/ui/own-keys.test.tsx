@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { focusOf } from '../../source/ui/core/view-state.ts';
+import { getFocus } from '../../source/ui/core/view-state.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
@@ -22,7 +22,7 @@ it('footer, help, actions and palette show the user’s keys, and only these act
   expect(app.lastFrame()).toMatch(/^ {3}Ctrl\+E +cluster +doctor/m);
   expect(app.lastFrame()).toMatch(/^ {3}b +node +reboot/m);
   await app.press('\u0005');
-  expect(focusOf(app.screen.view.getState())).toBe('doctor');
+  expect(getFocus(app.screen.view.getState())).toBe('doctor');
   await app.press('\u001b');
   await app.press(':');
   await app.press('what is wrong');

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { focusOf } from '../../source/ui/core/view-state.ts';
+import { getFocus } from '../../source/ui/core/view-state.ts';
 import { readRememberedView, reopenPage, viewToRemember } from '../../source/ui/remembered-view.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -8,7 +8,7 @@ import { unmountAllFrames } from '../helpers/render.tsx';
 afterEach(unmountAllFrames);
 
 const ryzen = '192.168.1.101';
-const place = ({ screen }: AppFrame) => focusOf(screen.view.getState());
+const place = ({ screen }: AppFrame) => getFocus(screen.view.getState());
 const kept = ({ screen }: AppFrame) =>
   readRememberedView(JSON.parse(JSON.stringify(viewToRemember(screen.view.getState()))));
 

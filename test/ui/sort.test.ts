@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import {
-  addressesOf,
   listedOrder,
   nextSort,
   reversedSort,
   type Sort,
   type SortColumn,
+  selectNodeAddresses,
   shownNodes,
   sortNodes,
   sortText,
@@ -25,7 +25,7 @@ const booted = (bootMarker: string | null) =>
 const version = (talosVersion: string) => ({ version: { talosVersion, architecture: null, platform: null } }) as const;
 
 function orderOf(nodes: readonly NodeRecord[], column: SortColumn): readonly string[] {
-  return [false, true].map((reversed) => addressesOf(sortNodes(nodes, { column, reversed })).join(' '));
+  return [false, true].map((reversed) => selectNodeAddresses(sortNodes(nodes, { column, reversed })).join(' '));
 }
 
 describe('the table sorted', () => {
@@ -100,7 +100,7 @@ describe('the order', () => {
     const sort: Sort = { column: 'name', reversed: false };
     const shown = shownNodes(nodes, { filter: '', sort });
     expect(shownNodes(nodes, { filter: '', sort })).toBe(shown);
-    expect(addressesOf(shownNodes(nodes, { filter: 'b', sort }))).toEqual(['b']);
-    expect(addressesOf(shownNodes(nodes, { filter: '', sort: reversedSort(sort) }))).toEqual(['b', 'a']);
+    expect(selectNodeAddresses(shownNodes(nodes, { filter: 'b', sort }))).toEqual(['b']);
+    expect(selectNodeAddresses(shownNodes(nodes, { filter: '', sort: reversedSort(sort) }))).toEqual(['b', 'a']);
   });
 });

@@ -5,8 +5,8 @@ import { reportText } from '../../source/commands/views/run.ts';
 import { loading, withError } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
-import { diagnosisOf } from '../../source/state/doctor/select-diagnosis.ts';
-import { noticeOf } from '../../source/ui/components/notice.tsx';
+import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
+import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { damageOf, longhornWith } from '../helpers/damages.ts';
@@ -24,7 +24,7 @@ const oneAway = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac'
 
 function examine(wanted: Case) {
   const input = { ...doctorInput(wanted), nodes: [], now: readAt };
-  const { groups, recovering } = diagnosisOf(input.cluster, input.own);
+  const { groups, recovering } = selectDiagnosis(input.cluster, input.own);
   return {
     groups,
     recovering,
@@ -92,8 +92,8 @@ describe('the live view and snapshots', () => {
   const cluster = withStorage(longhornWith(degraded, faulted));
 
   it('name unavailable data first, unless it is muted', () => {
-    expect(noticeOf(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
-    expect(noticeOf({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
+    expect(pickClusterNotice(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
+    expect(pickClusterNotice({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
     expect(doctorView.isWanted?.(cluster)).toBe(true);
     const { text } = tableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);

@@ -5,7 +5,7 @@ import { changesBefore } from '../../source/domain/doctor/changes-before.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import { joined, sameProblems } from '../../source/domain/doctor/same-problem.ts';
-import { diagnosisOf, selectDiagnosedNodes } from '../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { type Case, doctorInput } from '../helpers/doctor.ts';
@@ -18,7 +18,7 @@ const each = (read: (name: string) => Partial<NodeDetails>) =>
 
 function groupsOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  const { groups, notices } = diagnosisOf(cluster, own);
+  const { groups, notices } = selectDiagnosis(cluster, own);
   return [...groups, ...notices];
 }
 

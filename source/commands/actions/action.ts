@@ -2,7 +2,7 @@ import type { ActionRequest } from '../../domain/actions/types.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
-import { phaseOf, whenIn } from '../../program/actions/when-in.ts';
+import { getActionPhase, whenIn } from '../../program/actions/when-in.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
@@ -107,7 +107,7 @@ async function whenConfirmed(
     const actionState = await whenIn(actions, 'confirming', 'failed');
     const [step] = actionState.plan.steps;
     if (!step) throw new Error('a request has a step');
-    const isRefused = phaseOf(actionState) === 'failed' && step.blocked.length === 0;
+    const isRefused = getActionPhase(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
       : previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), warnings);
@@ -130,14 +130,14 @@ export async function changeByAction(job: ActionJob, change: ShortChange): Promi
   );
   const refusal = actions.begin(requestFor(change, target.address));
   if (refusal !== null) return (await agree(blockedPreview(refusal))) ?? exitCodes.notHealthy;
-  onLeave(() => exitNoticeLines(change, target.name, phaseOf(actions.getState())));
+  onLeave(() => exitNoticeLines(change, target.name, getActionPhase(actions.getState())));
   const clusterId = await findClusterId(engine);
   const exitCode = await whenConfirmed(job, actions, unfinishedRunWarnings(job, clusterId));
   if (exitCode !== null) return exitCode;
   const stopTelling = reportProgress(actions, job);
   const ended = await whenIn(actions, 'done', 'failed');
   stopTelling();
-  if (phaseOf(ended) !== 'done') return exitCodes.notHealthy;
+  if (getActionPhase(ended) !== 'done') return exitCodes.notHealthy;
   if (change.kind !== 'restart') forgetOwnCordon(job, clusterId);
   return exitCodes.healthy;
 }

@@ -1,6 +1,6 @@
 import type { RebootMode } from '../../domain/power/types.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues } from '../command.ts';
-import { needsTerminal, nodesOf, oneOf, usage } from '../usage.ts';
+import { needsTerminal, parseNodeArguments, parseOptionChoice, usage } from '../usage.ts';
 
 const shared = {
   yes: {
@@ -56,9 +56,14 @@ export interface ChangeRequest {
 type Typed = SharedValues & { readonly yes?: string | undefined; readonly 'dry-run'?: boolean | undefined };
 
 /** `words` holds the nodes given as positional arguments. `--nodes` may name more. */
-function requestOf(change: RequestedChange, values: Typed, words: readonly string[], example: string): ChangeRequest {
+function parseChangeRequest(
+  change: RequestedChange,
+  values: Typed,
+  words: readonly string[],
+  example: string,
+): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
-  const [node, ...others] = nodesOf([...words, ...(values.nodes ?? [])]);
+  const [node, ...others] = parseNodeArguments([...words, ...(values.nodes ?? [])]);
   if (node === undefined) throw usage(`${change.kind} needs a node`, `run: talos-tui ${example}`);
   if (others.length > 0) throw usage(`${change.kind} takes one node at a time`, 'run it once for each node');
   if (values.json && !dryRun) throw usage('--json works only with --dry-run');
@@ -91,10 +96,10 @@ const reboot = defineCommand({
   details: `Checks etcd health and quorum first. Ctrl+C does not stop a reboot that has started; run the same command again to keep watching it.\n${exitCodes}`,
   options: ofReboot,
   read: (values, words) =>
-    requestOf(
+    parseChangeRequest(
       {
         kind: 'reboot',
-        mode: oneOf('mode', values.mode, modes) ?? 'default',
+        mode: parseOptionChoice('mode', values.mode, modes) ?? 'default',
         drain: !values['no-drain'],
         ...(values.override && { overrides: values.override }),
       },
@@ -118,7 +123,7 @@ const restart = defineCommand({
     const isNamed = words.length > (values.nodes ? 0 : 1);
     if (service === undefined || !isNamed)
       throw usage('restart needs a node and a service', `run: talos-tui ${example}`);
-    return requestOf({ kind: 'restart', service }, values, words.slice(0, -1), example);
+    return parseChangeRequest({ kind: 'restart', service }, values, words.slice(0, -1), example);
   },
   run,
 });
@@ -131,7 +136,7 @@ function schedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: strin
     summary,
     details: `${details}\n${exitCodes}`,
     options: shared,
-    read: (values, words) => requestOf({ kind }, values, words, `${kind} NODE`),
+    read: (values, words) => parseChangeRequest({ kind }, values, words, `${kind} NODE`),
     run,
   });
 }

@@ -93,7 +93,7 @@ export interface ActionTarget {
 }
 
 /** Returns a heading such as "restart kubelet on intel (192.168.1.102)". */
-function headingOf(change: RequestedChange, { name, address }: ActionTarget): string {
+function formatHeading(change: RequestedChange, { name, address }: ActionTarget): string {
   const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
@@ -112,7 +112,7 @@ export function previewLines(
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
   return [
-    headingOf(change, target),
+    formatHeading(change, target),
     ...(verdict === 'blocked' ? [] : does),
     ...(command === null ? [] : [`${label}: ${command}`]),
     ...findings.map(findingLine),

@@ -23,7 +23,7 @@ type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 const hasBegun = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
 
 /** Returns true if the run has started and reboots only this node. */
-function isRebootOf(state: RunState, address: string): boolean {
+function isRebootingNode(state: RunState, address: string): boolean {
   const { plan } = state;
   const [node, ...others] = plan.nodes;
   return plan.task.kind === 'reboot' && hasBegun(state) && node?.address === address && others.length === 0;
@@ -46,7 +46,7 @@ async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource):
   if (unfinishedText === null) return null;
   const clusterId = await whenIdentified(engine);
   const earlier = clusterId === null ? null : findRun(setup.stateFolder, clusterId);
-  if (earlier?.kind === 'run' && isRebootOf(earlier.state, target.address)) return 'same';
+  if (earlier?.kind === 'run' && isRebootingNode(earlier.state, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The description is read again, because it is now known whether the run belongs to this cluster.
@@ -58,7 +58,7 @@ async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource):
  * Answers a run's questions automatically. The node is already confirmed, so the user is asked again only if
  * `listChanges` returns something. A failure ends the run, because nobody is asked how to handle it.
  */
-function answersOf(
+function createAutoDialogue(
   { prompter, target: { name } }: ActionJob,
   run: RunSource,
   news: () => readonly string[],
@@ -162,6 +162,6 @@ export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] 
       return exitCodes.notHealthy;
     }
   }
-  const answers = answersOf(job, run, () => newsSince(preview, upgrade));
+  const answers = createAutoDialogue(job, run, () => newsSince(preview, upgrade));
   return finishRun(upgrade, answers, Date.now);
 }

@@ -93,7 +93,7 @@ function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string 
 }
 
 /** @throws AppError `configuration` if the node does not exist, or if `--yes` names a different node */
-function targetOf({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
+function resolveTarget({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
   const [record] = whileAnswered(state, () => namedNodes([node], state));
   if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
   const name = getConfirmationName(record, state);
@@ -104,7 +104,7 @@ function targetOf({ node, yes }: ChangeRequest, state: ClusterState): ActionTarg
   return { name, address: record.address };
 }
 
-const exitCodeOf = ({ verdict }: Preview): number => {
+const getExitCode = ({ verdict }: Preview): number => {
   if (verdict === 'reading') return exitCodes.nothingRead;
   return verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy;
 };
@@ -126,13 +126,13 @@ async function changeNode(
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster');
   await whenWhole(engine, readDeadlineMs);
-  const target = targetOf(request, engine.store.getState());
+  const target = resolveTarget(request, engine.store.getState());
   const prompter = yes === null && !dryRun ? openTerminalPrompter(shutdown) : openScriptPrompter(shutdown);
 
   async function agree(preview: Preview): Promise<number | null> {
     if (program.json) await openPrint(shutdown)(previewJson(change, target, preview));
     else await prompter.say(previewLines(change, target, preview));
-    if (dryRun || preview.verdict !== 'ready') return exitCodeOf(preview);
+    if (dryRun || preview.verdict !== 'ready') return getExitCode(preview);
     await prompter.confirm(target.name, purposes[change.kind]);
     return null;
   }

@@ -1,6 +1,6 @@
 import { imageTrial } from '../../domain/apply/change.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues, type Values } from '../command.ts';
-import { needsTerminal, nodesOf, usage } from '../usage.ts';
+import { needsTerminal, parseNodeArguments, usage } from '../usage.ts';
 
 const options = {
   trial: {
@@ -18,7 +18,7 @@ const options = {
 /** The range of trial durations that the server accepts, and the default. */
 const trials = { shortest: 30, longest: 600, usual: 120 } as const;
 
-function trialOf(text: string | undefined): number {
+function parseTrialSeconds(text: string | undefined): number {
   if (text === undefined) return trials.usual;
   const [, count, unit] = /^(\d{1,4})(s|m)$/.exec(text) ?? [];
   const seconds = Number(count) * (unit === 'm' ? 60 : 1);
@@ -42,8 +42,8 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   const { 'dry-run': dryRun = false, kubernetes = false, remove = false, trial } = values;
   if (values.json && !dryRun) throw usage('--json works only with --dry-run');
   return {
-    nodes: nodesOf(words),
-    trial: trialOf(trial),
+    nodes: parseNodeArguments(words),
+    trial: parseTrialSeconds(trial),
     kubernetes,
     removes: remove,
     dryRun,

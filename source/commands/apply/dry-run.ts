@@ -17,7 +17,7 @@ import type { ApplyRequest } from './command.ts';
 import { planLines, readPlan } from './plan.ts';
 
 /** Explains which unread data blocks the change. Returns null if everything was read. */
-const missingOf = (changeStatus: ConfigChangeStatus | undefined): string | null =>
+const getUnreadReason = (changeStatus: ConfigChangeStatus | undefined): string | null =>
   changeStatus?.kind === 'blocked' && changeStatus.isUnread ? changeStatus.reason : null;
 
 const removedFrom = (changeStatus: ConfigChangeStatus | undefined): readonly string[] =>
@@ -41,7 +41,7 @@ function planJson(
       how: does[0] ?? null,
       changes: does.slice(1),
       removes: removedFrom(changes[address]),
-      missing: missingOf(changes[address]),
+      missing: getUnreadReason(changes[address]),
       command: command && shown(command),
     })),
     stays: Object.entries(changes).flatMap(([node, changeStatus]) => {

@@ -1,5 +1,5 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { type KubernetesUpgrade, kubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
@@ -37,14 +37,14 @@ async function upgradeFor(
   { releases, releaseList }: OpenUpgrade['upgrade'],
 ): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesOutlook }> {
   const nodes = selectNodes(store.getState().nodes);
-  const kubernetes = nodes.map(kubernetesVersionOf);
+  const kubernetes = nodes.map(getKubernetesVersion);
   // The command waits for a fresh release list only if it would fail without one.
   if ('problem' in kubernetesTarget(typed, kubernetes, releases)) await releaseList?.refresh();
   const target = kubernetesTarget(typed, kubernetes, releases);
   if ('problem' in target) {
     throw new AppError('configuration', target.problem, 'give a full version, e.g. --to v1.36.3');
   }
-  const running = { talos: nodes.map(talosVersionOf), kubernetes };
+  const running = { talos: nodes.map(getTalosVersion), kubernetes };
   const upgrade = nextKubernetesUpgrade(target.to, running, releases, { drain, workersInRow });
   return { upgrade, outlook: kubernetesOutlook(running, releases, Date.now()) };
 }

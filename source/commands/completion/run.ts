@@ -48,7 +48,7 @@ function inList(names: readonly string[], current: string): readonly string[] {
   return names.filter((name) => !given.includes(name)).map((name) => before + name);
 }
 
-const optionsOf = (command: AnyCommand | undefined): readonly Candidate[] =>
+const listOptionCandidates = (command: AnyCommand | undefined): readonly Candidate[] =>
   Object.entries<Option>({ ...(command ?? view).options, ...sharedOptions }).map(([name, { help }]) => ({
     word: `--${name}`,
     help,
@@ -64,7 +64,7 @@ export async function complete(line: readonly string[], known: CompletionNames):
   const { option, values, words } = parseUnfinished(line);
   const command = commands.find(({ name }) => name === words[0]);
   const offered = async (): Promise<readonly Candidate[]> => {
-    if (current.startsWith('-') && !current.includes('=')) return optionsOf(command);
+    if (current.startsWith('-') && !current.includes('=')) return listOptionCandidates(command);
     if (option !== null) {
       const inline = /^--[^=]+=/.exec(current)?.[0] ?? '';
       const names = option.choices ?? (await namesFor(option.value ?? '', known, values));
@@ -128,7 +128,7 @@ complete -c talos-tui -f -a '(__talos_tui)'
 type Typed = Parameters<CompletionNames['nodes']>[0];
 
 /** Picks the options that select other configuration files or another context. */
-function flagsOf(typed: Typed) {
+function toConfigFlags(typed: Typed) {
   const text = (name: string) => (typeof typed[name] === 'string' ? typed[name] : undefined);
   return { config: text('config'), talosconfig: text('talosconfig'), context: text('context') };
 }
@@ -137,11 +137,11 @@ function flagsOf(typed: Typed) {
 const known: CompletionNames = {
   async contexts(typed) {
     const { contextNames } = await import('../../config/resolve.ts');
-    return contextNames(userPlaces(), flagsOf(typed));
+    return contextNames(userPlaces(), toConfigFlags(typed));
   },
   async nodes(typed) {
     const { resolveSettings } = await import('../../config/resolve.ts');
-    return (await resolveSettings({ ...userPlaces(), flags: flagsOf(typed) })).nodes;
+    return (await resolveSettings({ ...userPlaces(), flags: toConfigFlags(typed) })).nodes;
   },
 };
 

@@ -1,7 +1,7 @@
 import { didYouMean } from '../../config/names.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
 
-import { hasTerminal, listOf, rejectExtraArguments, usage } from '../usage.ts';
+import { hasTerminal, rejectExtraArguments, splitCommaLists, usage } from '../usage.ts';
 
 /** These names are copied from source/domain/convert/rules.ts, which start-up must not load. A test compares them. */
 export const subsystemNames = [
@@ -82,7 +82,7 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   }
   rejectExtraArguments('convert', words, ': it converts the whole folder');
   if (values.json && !dryRun) throw usage('--json works only with --dry-run');
-  const only = listOf(values.only) ?? null;
+  const only = splitCommaLists(values.only) ?? null;
   const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));
   if (unknown !== undefined) {
     const meant = didYouMean(unknown, subsystemNames);

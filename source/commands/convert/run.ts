@@ -87,7 +87,7 @@ async function settleGuesses(engine: Engine, setup: ClusterSetup, shutdown: Shut
   await askAboutPatches(dialogue, open).finally(dialogue.stop);
 }
 
-function exitCodeOf(shown: ShownConversion): number {
+function getExitCode(shown: ShownConversion): number {
   if (hasProblems(shown)) return exitCodes.nothingRead;
   if (hasWork(shown)) return exitCodes.notHealthy;
   return shown.unexamined.length > 0 ? exitCodes.nothingRead : exitCodes.healthy;
@@ -104,7 +104,7 @@ async function convert(
   await print(conversionLines(shown).map(({ text }) => text));
   if (hasChanges && !isDryRun) return write(conversion, print, shutdown, demo);
   if (hasChanges) await print(warningLines(shown));
-  return exitCodeOf(shown);
+  return getExitCode(shown);
 }
 
 /**
@@ -127,7 +127,7 @@ export async function runConvert(
     for (const reason of shown.unread) warn(reason);
     if (!program.json) return convert(conversion, { demo: program.demo, dryRun }, print, shutdown);
     await put(conversionJson(shown));
-    return exitCodeOf(shown);
+    return getExitCode(shown);
   }
 
   if (talosVersion !== null) {

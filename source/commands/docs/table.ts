@@ -6,7 +6,7 @@ const gap = '  ';
 /** Prose in a narrower column is hard to read. */
 const narrowest = 18;
 
-const cellsOf = (line: string, pen: Pen): Row =>
+const parseCells = (line: string, pen: Pen): Row =>
   line
     .trim()
     .split(/(?<!\\)\|/)
@@ -57,7 +57,7 @@ const spaced = (groups: readonly (readonly string[])[]): readonly string[] =>
 
 /** Renders a Markdown table in wrapping columns, or with stacked cells if the terminal is too narrow. */
 export function markdownTableLines(lines: readonly string[], columns: number, pen: Pen): readonly string[] {
-  const [header = [], , ...rows] = lines.map((line) => cellsOf(line, pen));
+  const [header = [], , ...rows] = lines.map((line) => parseCells(line, pen));
   const widths = columnWidths([header, ...rows], columns);
   if (widths === null) return spaced(rows.map((row) => recordLines(row, header, columns, pen)));
   const body = rows.map((row) => rowLines(row, widths));

@@ -13,7 +13,7 @@ interface Block {
   readonly lines: string[];
 }
 
-function kindOf(line: string): Block['kind'] {
+function getBlockKind(line: string): Block['kind'] {
   if (fence.test(line)) return 'code';
   if (heading.test(line)) return 'heading';
   if (/^\s*\|/.test(line)) return 'table';
@@ -24,14 +24,14 @@ const continues = ({ kind }: Block, next: Block['kind']): boolean =>
   kind === 'table' ? next === 'table' : next === 'paragraph' && kind !== 'heading';
 
 /** A code block keeps its opening fence, because the fence gives its indentation. */
-function blocksOf(markdown: string): readonly Block[] {
+function parseBlocks(markdown: string): readonly Block[] {
   const blocks: Block[] = [];
   let open = null as Block | null;
   for (const line of markdown.replace(/<!--.*?-->/gs, '').split('\n')) {
     if (open?.kind === 'code' ? fence.test(line) : line.trim() === '') open = null;
-    else if (open && (open.kind === 'code' || continues(open, kindOf(line)))) open.lines.push(line);
+    else if (open && (open.kind === 'code' || continues(open, getBlockKind(line)))) open.lines.push(line);
     else {
-      open = { kind: kindOf(line), lines: [line] };
+      open = { kind: getBlockKind(line), lines: [line] };
       blocks.push(open);
     }
   }
@@ -82,7 +82,7 @@ function blockLines({ kind, lines }: Block, columns: number, pen: Pen): readonly
 
 /** Lays out a manual page for the given width. Only the Markdown that the manual uses is supported. */
 export function typeset(markdown: string, columns: number, pen: Pen): string {
-  const blocks = blocksOf(markdown)
+  const blocks = parseBlocks(markdown)
     .map((block) => ({ kind: block.kind, lines: blockLines(block, columns, pen) }))
     .filter(({ lines }) => lines.length > 0);
   const lines = blocks.flatMap(({ kind, lines }, at) =>

@@ -14,7 +14,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { Choices } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { type Engine, whenWhole } from '../../program/engine.ts';
-import { imageFactoryOf, typedEdit } from '../../program/extensions/extensions.ts';
+import { getImageFactory, typedEdit } from '../../program/extensions/extensions.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { settleDeadlineMs } from '../../program/upgrade/choices.ts';
@@ -35,7 +35,7 @@ import type { ExtensionsRequest } from './command.ts';
  * Looks up the typed names on the nodes and in the Image Factory's list.
  * @throws AppError `configuration` for an unknown name
  */
-async function editsOf(
+async function resolveEdits(
   factory: ImageFactory,
   typed: readonly SchematicEdit[],
   nodes: readonly NodeRecord[],
@@ -63,11 +63,11 @@ async function editsOf(
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
 async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: Choices) {
   await whenWhole(engine, settleDeadlineMs);
-  const factory = imageFactoryOf(setup);
+  const factory = getImageFactory(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target version in config.json applies only to upgrades, so it is ignored here.
   const version = request.to === null ? null : choices.target.version;
-  const edits = await editsOf(factory, request.edits, nodes, version ?? newestVersion(nodes));
+  const edits = await resolveEdits(factory, request.edits, nodes, version ?? newestVersion(nodes));
   const proposal = await propose(factory, nodes, edits);
   if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
   return { factory, proposal, version, notes: version === null ? versionLines(proposal) : [] };

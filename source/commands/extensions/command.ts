@@ -1,7 +1,7 @@
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { listOf, needsTerminal, usage } from '../usage.ts';
+import { needsTerminal, splitCommaLists, usage } from '../usage.ts';
 
 const options = {
   'kernel-arg': {
@@ -33,7 +33,7 @@ const verbs = ['add', 'remove', 'search'];
 
 function read(values: Values<typeof options> & SharedValues, [verb, ...names]: readonly string[]): ExtensionsRequest {
   const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
-  const request = { nodes: listOf(values.nodes) ?? [], search: null, edits: [], to, dryRun };
+  const request = { nodes: splitCommaLists(values.nodes) ?? [], search: null, edits: [], to, dryRun };
   if (verb !== undefined && !verbs.includes(verb)) {
     throw usage(
       `extensions takes add, remove or search, not ${JSON.stringify(sanitizeLine(verb))}; give nodes with --nodes`,
@@ -46,7 +46,7 @@ function read(values: Values<typeof options> & SharedValues, [verb, ...names]: r
   }
   const isAdded = verb === 'add';
   const edits = [
-    ...(listOf(names) ?? []).map((name) => ({ kind: 'extension' as const, name, isAdded })),
+    ...(splitCommaLists(names) ?? []).map((name) => ({ kind: 'extension' as const, name, isAdded })),
     ...kernelArguments.map((name) => ({ kind: 'argument' as const, name, isAdded })),
   ];
   if (edits.length === 0) throw usage(`extensions ${verb} needs a name or --kernel-arg`);

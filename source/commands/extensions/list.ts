@@ -1,6 +1,6 @@
 import type { NodeRecord } from '../../domain/node.ts';
 import { extensionName } from '../../domain/schematic-change.ts';
-import { imageFactoryOf } from '../../program/extensions/extensions.ts';
+import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { emptyDraft } from '../../state/extensions/draft.ts';
@@ -21,7 +21,7 @@ async function search(
   isJson: boolean,
 ): Promise<Output> {
   const version = newestVersion(nodes);
-  const official = await readOfficial(imageFactoryOf(setup), version);
+  const official = await readOfficial(getImageFactory(setup), version);
   if ('problem' in official) throw new AppError('unavailable', official.problem);
   const extensions = official.filter(({ name, description }) =>
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),

@@ -51,7 +51,7 @@ export interface HealthOutcome {
   } | null;
 }
 
-function verdictOf({ talos, talosctl }: HealthOutcome): HealthState {
+function getOverallState({ talos, talosctl }: HealthOutcome): HealthState {
   const state = gravest([...talos, ...(talosctl?.steps ?? [])].map((check) => check.state));
   // A check that timed out has not passed.
   return state === 'reading' || talosctl?.error ? 'failed' : state;
@@ -59,7 +59,7 @@ function verdictOf({ talos, talosctl }: HealthOutcome): HealthState {
 
 export function healthExitCode(outcome: HealthOutcome): number {
   if (!outcome.isAnswered) return exitCodes.nothingRead;
-  return verdictOf(outcome) === 'failed' ? exitCodes.notHealthy : exitCodes.healthy;
+  return getOverallState(outcome) === 'failed' ? exitCodes.notHealthy : exitCodes.healthy;
 }
 
 /** Returns a summary such as "1 failed, 2 to check, 22 passed". */
@@ -81,5 +81,5 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
 /** The fields are listed in docs/dev/json.md. */
 export function healthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
-  return jsonText({ cluster: { name: cluster, context }, verdict: verdictOf(outcome), talos, talosctl });
+  return jsonText({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
 }

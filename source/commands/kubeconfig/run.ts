@@ -26,7 +26,7 @@ import type { KubeconfigFlags } from './command.ts';
 const nothing = (exitCode: number): Output => ({ text: '', exitCode });
 
 /** @throws AppError `configuration` if no path is given for a practice cluster */
-function requestOf(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
+function toKubeconfigRequest(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
   const { path, merge, force, contextName } = wanted;
   const places = userPlaces();
   if (path === null && faults !== null) {
@@ -56,7 +56,7 @@ function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
   return nothing(exitCodes.notHealthy);
 }
 
-function outputOf(
+function formatWriteResult(
   result: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
   offered: Offered,
   isJson: boolean,
@@ -92,10 +92,10 @@ async function write(
     warn(result.problem);
     return nothing(exitCodes.outputLost);
   }
-  return { text: outputOf(result, offered, isJson), exitCode: exitCodes.healthy };
+  return { text: formatWriteResult(result, offered, isJson), exitCode: exitCodes.healthy };
 }
 
-function warnOf(engine: Engine, { server }: Offered): void {
+function warnAboutServer(engine: Engine, { server }: Offered): void {
   const warning = serverWarning(server, selectNodes(engine.store.getState().nodes));
   if (warning !== null) warn(warning);
 }
@@ -106,7 +106,7 @@ async function run(
   setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
-  const request = wanted.print ? null : requestOf(wanted, setup);
+  const request = wanted.print ? null : toKubeconfigRequest(wanted, setup);
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'kubeconfig');
   if (reason !== null) {
     warn(reason);
@@ -122,7 +122,7 @@ async function run(
     if (failure?.hint) warn(`→ ${failure.hint}`);
     return nothing(exitCodes.nothingRead);
   }
-  warnOf(engine, offered);
+  warnAboutServer(engine, offered);
   if (request !== null) return write(files, request, offered, program.json);
   return { text: files.print(wanted.contextName) ?? '', exitCode: exitCodes.healthy };
 }

@@ -1,6 +1,6 @@
 import { logsWithoutService, staticPods } from '../../domain/logs/source.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { listOf } from '../usage.ts';
+import { splitCommaLists } from '../usage.ts';
 
 const options = {
   service: {
@@ -55,14 +55,14 @@ function servicesAmong(words: readonly string[], values: Typed): readonly string
 }
 
 function read(values: Typed, typed: readonly string[]) {
-  const words = listOf(typed) ?? [];
+  const words = splitCommaLists(typed) ?? [];
   const services = servicesAmong(words, values);
   return {
     /** These are node names or addresses. An empty list means all nodes. */
     nodes: words.filter((word) => !services.includes(word)),
-    services: listOf(values.service) ?? services,
+    services: splitCommaLists(values.service) ?? services,
     /** These are full or partial IDs of Kubernetes containers. */
-    containers: listOf(values.container) ?? [],
+    containers: splitCommaLists(values.container) ?? [],
     kernel: values.dmesg === true,
     previous: values.previous === true,
     events: values.events === true,

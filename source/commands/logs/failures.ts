@@ -19,7 +19,7 @@ function absentElsewhere(readings: readonly LogReading[]): ReadonlySet<LogReadin
 }
 
 /** Returns the failed readings, except those whose log exists only on other nodes. */
-export function failedOf(readings: readonly LogReading[]): readonly LogReading[] {
+export function listFailedReadings(readings: readonly LogReading[]): readonly LogReading[] {
   const absent = absentElsewhere(readings);
   return readings.filter((reading) => reading.failure !== null && !absent.has(reading));
 }
@@ -62,7 +62,7 @@ export async function failureNotes(
   nodeNames: (address: string) => string,
   readServices: () => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
-  const failed = failedOf(readings);
+  const failed = listFailedReadings(readings);
   const nowhere = failed.filter(hasNoLog);
   const others = failed.filter((reading) => !hasNoLog(reading));
   const hints = new Set(others.flatMap(({ failure }) => failure?.hint ?? []));

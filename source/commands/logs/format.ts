@@ -70,7 +70,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
 }
 
 /** Returns a function that gives each log's line prefix, which is empty if there is only one log. */
-function prefixesOf(
+function createPrefixLookup(
   sources: readonly LogSource[],
   { nodeNames, colours, isOne }: LineStyle,
   label: (source: LogSource, shortLabel: string) => string,
@@ -89,7 +89,7 @@ function prefixesOf(
 
 /** Prints each line unchanged, after a prefix such as "ryzen kubelet: ". */
 function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
-  const prefix = prefixesOf(sources, style, (source) => `${sourceLabel(source, style.nodeNames)}:`);
+  const prefix = createPrefixLookup(sources, style, (source) => `${sourceLabel(source, style.nodeNames)}:`);
   return ({ ring, line }) => {
     const text = ring.text(line);
     return prefix(ring.source) + (style.colours ? coloured(levelColours[ring.level(line)], text) : text);
@@ -101,7 +101,7 @@ function columnFormat(sources: readonly LogSource[], style: LineStyle): LineForm
   const { nodeNames, colours, clock } = style;
   const maxNameWidth = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));
   const width = Math.min(maxNameWidth, maxSourceLabelWidth);
-  const prefix = prefixesOf(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
+  const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);
   return ({ ring, line }) => {
     const { time, level, message, rest } = readLine(ring.text(line), ring.time(line));

@@ -135,7 +135,7 @@ export function createMerger(options: MergerOptions): Merger {
   /** The last gap returned for each ring is remembered, because its cause may become known later. */
   const gaps = new Map<LogRing, number>();
 
-  function entryOf(ring: LogRing, line: number): Entry {
+  function toEntry(ring: LogRing, line: number): Entry {
     const mark = ring.mark(line);
     if (mark?.kind === 'gap') gaps.set(ring, line);
     return mark ? { kind: 'mark', ring, mark } : { kind: 'line', place: { ring, line } };
@@ -164,7 +164,7 @@ export function createMerger(options: MergerOptions): Merger {
       for (const { ring, line } of places) {
         const lane = lanes.get(ring);
         if (lane) lane.cut = Math.max(lane.cut, line + 1);
-        entries.push(entryOf(ring, line));
+        entries.push(toEntry(ring, line));
       }
       return entries;
     },

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Settings } from '../../config/settings.ts';
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import { mergeInventory } from '../../domain/inventory.ts';
 import type { Member } from '../../domain/kubernetes-nodes.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
@@ -125,7 +125,7 @@ async function findNamed(
   cluster: LoggedCluster,
 ): Promise<readonly NamedNode[]> {
   const direct = (name: string): string | null =>
-    isIP(name) !== 0 ? name : (settings.nodes.find((node) => hostOf(node) === hostOf(name)) ?? null);
+    isIP(name) !== 0 ? name : (settings.nodes.find((node) => toCanonicalHost(node) === toCanonicalHost(name)) ?? null);
   if (named.every((name) => direct(name) !== null)) {
     return named.map((name) => ({ address: direct(name) ?? name, name, role: null }));
   }

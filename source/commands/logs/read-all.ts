@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
 import { saysNoLog } from '../../state/logs/follow-end.ts';
 import { attribute } from '../../talosctl/attribute.ts';
@@ -36,7 +36,7 @@ interface GroupOutcome {
  * Talos reports "was not registered" without naming the node (recorded: healthy/logs-nosuch). The errors are attributed
  * to the nodes that printed nothing, if there are as many such nodes as errors.
  */
-function absentOf(
+function findMissingLogs(
   others: readonly Taking[],
   anonymous: readonly ClassifiedFailure[],
 ): ReadonlyMap<Taking, NodeFailure> | null {
@@ -52,17 +52,18 @@ function classifyGroupOutcome(takings: readonly Taking[], endpoint: string, { en
   const { byNode, unnamed, ofEndpoint } = readErrors(end.stderr);
   const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
   // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
-  if (ofEndpoint.some(({ dialled }) => dialled === hostOf(endpoint))) return none;
-  const hosts = new Set(takings.map(({ source }) => hostOf(source.address)));
+  if (ofEndpoint.some(({ dialled }) => dialled === toCanonicalHost(endpoint))) return none;
+  const hosts = new Set(takings.map(({ source }) => toCanonicalHost(source.address)));
   const dialled = new Set(unnamed.map((failure) => failure.dialled));
-  const isFailed = ({ source: { address } }: Taking): boolean => byNode.has(address) || dialled.has(hostOf(address));
+  const isFailed = ({ source: { address } }: Taking): boolean =>
+    byNode.has(address) || dialled.has(toCanonicalHost(address));
   const failed = takings.filter(isFailed);
   const others = takings.filter((taking) => !isFailed(taking));
   const isExitExplained = end.exitCode === 0 || byNode.size + unnamed.length > 0;
   if (end.failure || end.exitCode === null || !isExitExplained) return { ...none, failed };
   const anonymous = unnamed.filter((failure) => !hosts.has(failure.dialled ?? ''));
   if (end.exitCode === 0 || anonymous.length === 0) return { whole: others, failed, absent: new Map() };
-  const absent = absentOf(others, anonymous);
+  const absent = findMissingLogs(others, anonymous);
   if (absent === null) return { ...none, failed };
   return { whole: others.filter((taking) => !absent.has(taking)), failed, absent };
 }
@@ -86,14 +87,14 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
 
   const { errors, endpointFailure } = await options.cluster.channel.ask(nodes[0] ?? '', read);
   const isOver = endpointFailure?.certain === true;
-  const readingOf = (taking: Taking): LogReading | null => {
+  const toLogReading = (taking: Taking): LogReading | null => {
     const { source } = taking;
     if (!isOver && outcome.whole.includes(taking)) return { source, failure: null };
     const isKnown = isOver || outcome.failed.includes(taking);
     const failure = isKnown ? errors.get(source.address) : outcome.absent.get(taking);
     return failure ? { source, failure } : null;
   };
-  const readings = takings.map((taking) => ({ taking, reading: readingOf(taking) }));
+  const readings = takings.map((taking) => ({ taking, reading: toLogReading(taking) }));
   return {
     done: readings.flatMap(({ reading }) => reading ?? []),
     open: readings.flatMap(({ taking, reading }) => (reading === null ? [taking] : [])),
@@ -108,7 +109,7 @@ const groupNodes = 25;
  * Only service logs can share a process. A container is on one node, events never end, and the kernel lines of
  * different nodes may cut into each other (see intake.ts).
  */
-function groupsOf(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
+function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
   const alike = Map.groupBy(sources, (source) =>
     source.kind === 'service' ? `service ${source.name}` : sourceKey(source),
   );
@@ -135,7 +136,7 @@ export async function readAll(sources: readonly LogSource[], options: ReadLogOpt
     return [...done, ...(await Promise.all(open.map((one) => limit(() => readLog(one.source, options, one)))))];
   }
 
-  const readings = (await Promise.all(groupsOf(sources).map(readSome))).flat();
+  const readings = (await Promise.all(groupSourcesByProcess(sources).map(readSome))).flat();
   const byKey = new Map(readings.map((reading) => [sourceKey(reading.source), reading]));
   return sources.flatMap((source) => byKey.get(sourceKey(source)) ?? []);
 }

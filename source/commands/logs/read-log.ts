@@ -36,7 +36,7 @@ function createSilence(firstMs: number, nextMs: () => number, onSilence: () => v
 }
 
 /** The first timeout for a single log is longer, because talosctl has to connect. */
-function silenceOf(kind: LogKind): Silence {
+function getIdleTimerFactory(kind: LogKind): Silence {
   const nextMs = kind === 'events' ? eventsEndMs : silenceMs;
   return (onSilence) => createSilence(dialledMs + silenceMs / 2, () => nextMs, onSilence);
 }
@@ -146,12 +146,12 @@ export async function readLog(
   let stalledSince: number | null = null;
 
   async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
-    const { end, silentSince } = await readLogOnce([taking], endpoint, silenceOf(kind), options);
+    const { end, silentSince } = await readLogOnce([taking], endpoint, getIdleTimerFactory(kind), options);
     const { hasLines } = taking.track();
     const isEnough = kind === 'events' && silentSince !== null && hasLines;
     const isWhole = isEnough || (end.exitCode === 0 && !end.failure);
     stalledSince = isWhole || !hasLines ? null : silentSince;
-    return readingOf(address, endpoint, end, isWhole, silentSince !== null);
+    return toReading(address, endpoint, end, isWhole, silentSince !== null);
   }
 
   const reading = await cluster.channel.ask(address, read);
@@ -179,9 +179,9 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
     );
     if ('lines' in boot) {
       taking.track().fill(tail === null ? boot.lines : boot.lines.slice(-tail));
-      return readingOf(address, endpoint, end, true, false);
+      return toReading(address, endpoint, end, true, false);
     }
-    const reading = readingOf(address, endpoint, end, false, false);
+    const reading = toReading(address, endpoint, end, false, false);
     if (reading.endpointFailure) return reading;
     const failure = {
       kind: 'other',
@@ -197,7 +197,7 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
   return { source, failure: errors.get(address) ?? null };
 }
 
-function readingOf(node: string, endpoint: string, end: StreamEnd, isWhole: boolean, isSilent: boolean): Reading<true> {
+function toReading(node: string, endpoint: string, end: StreamEnd, isWhole: boolean, isSilent: boolean): Reading<true> {
   const silent = {
     kind: 'timeout',
     message: 'talosctl stalled and sent nothing more',

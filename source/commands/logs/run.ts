@@ -12,14 +12,14 @@ import { explainError } from '../../text/file-words.ts';
 import { findPlainly, warn } from '../shared/print.ts';
 import { type LoggedCluster, openCluster } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
-import { failedOf, failureNotes } from './failures.ts';
+import { failureNotes, listFailedReadings } from './failures.ts';
 import { followAll } from './follow.ts';
 import { type LineFormat, printedFormat } from './format.ts';
 import { createMerger } from './merger.ts';
 import { type NamedNode, resolveNodes, serviceNames } from './nodes.ts';
 import { createOutput, createPrinter, type LogOutput } from './printer.ts';
 import { readAll } from './read-all.ts';
-import { nothingChosen, sourcesOf } from './sources.ts';
+import { nothingChosen, resolveLogSources } from './sources.ts';
 import { isTailFiltered, type LogsWanted, readWanted, requestsHidden } from './wanted.ts';
 
 /** The buffer holds lines that wait to be printed. While following, new lines are also matched up with it. */
@@ -65,7 +65,7 @@ async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   if (!(await printer.print())) return exitCodes.notHealthy;
   const readServices = () => serviceNames(cluster, nodes);
   for (const text of await failureNotes(readings, nodeNames, readServices)) warn(text);
-  const failed = failedOf(readings).length;
+  const failed = listFailedReadings(readings).length;
   if (failed === 0 && printer.notes === 0) return exitCodes.healthy;
   const isNothing = failed > 0 && readings.every(({ failure }) => failure !== null) && archive.arrived === 0;
   return isNothing ? exitCodes.nothingRead : exitCodes.notHealthy;
@@ -101,7 +101,7 @@ async function prepare(program: ProgramOptions, wanted: LogsWanted, setup: Clust
   const { services, containers, kernel, previous, events } = wanted;
   const isChosen = services.length > 0 || containers.length > 0 || kernel || previous || events;
   if (!isChosen) throw await nothingChosen(cluster, nodes);
-  const { sources, isOne } = await sourcesOf(wanted, nodes, cluster, warn);
+  const { sources, isOne } = await resolveLogSources(wanted, nodes, cluster, warn);
   const names = new Map(nodes.map(({ address, name }) => [address, name]));
   const nodeNames = (address: string): string => names.get(address) ?? address;
   return { nodes, sources, isOne, nodeNames };

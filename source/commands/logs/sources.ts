@@ -7,7 +7,7 @@ import {
   serviceLog,
   sourceKey,
 } from '../../domain/logs/source.ts';
-import { someOf } from '../../domain/words.ts';
+import { formatShortList } from '../../domain/words.ts';
 import type { ContainerName } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -29,7 +29,7 @@ interface ContainerList {
 type Test = (id: string) => boolean;
 
 /** Returns matchers in order of preference: exact match, prefix, substring. */
-function testsOf(wanted: string): readonly Test[] {
+function buildIdMatchers(wanted: string): readonly Test[] {
   return [(id) => id === wanted, (id) => id.startsWith(wanted), (id) => id.includes(wanted)];
 }
 
@@ -84,7 +84,7 @@ async function readLists(
 
 function listed(matches: readonly LogSource[]): string {
   const names = [...new Set(matches.map(shortName))];
-  return someOf(names, maxListedMatches);
+  return formatShortList(names, maxListedMatches);
 }
 
 /**
@@ -93,7 +93,7 @@ function listed(matches: readonly LogSource[]): string {
  * @param warn - called if a name matches several containers, or if a node cannot be read
  * @throws AppError `configuration` for a container that no node has
  */
-async function containersOf(
+async function resolveContainerLogs(
   cluster: LoggedCluster,
   nodes: readonly NamedNode[],
   wanted: readonly string[],
@@ -104,7 +104,7 @@ async function containersOf(
   const ids = lists.flatMap(({ containers }) => (containers ?? []).map(({ id }) => id));
   const isRead = lists.some(({ containers }) => containers !== null);
   return wanted.flatMap((one) => {
-    const test = testsOf(one).find((candidate) => ids.some(candidate));
+    const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
     if (test === undefined && isRead) throw unknownContainer(one, ids);
     const matches = lists.flatMap(({ address, containers }) =>
       test ? matching(containers ?? [], test).map(({ id }) => containerLog(address, id)) : [],
@@ -140,13 +140,13 @@ interface Sources {
  * Returns the selected logs, grouped by node.
  * @throws AppError `configuration` for a container that no node has
  */
-export async function sourcesOf(
+export async function resolveLogSources(
   { services, kernel, previous, events, containers }: LogsWanted,
   nodes: readonly NamedNode[],
   cluster: LoggedCluster,
   warn: (text: string) => void,
 ): Promise<Sources> {
-  const inContainers = await containersOf(cluster, nodes, containers, warn);
+  const inContainers = await resolveContainerLogs(cluster, nodes, containers, warn);
   // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
   const nodesByService = new Map(
     services.map((service) => {

@@ -1,5 +1,5 @@
-import { type LineTest, type Pattern, regexPattern, testOf } from '../../domain/logs/filter.ts';
-import { type Level, levelLetters, levelNames, levelOf, noLevel } from '../../domain/logs/level.ts';
+import { compileLogFilter, type LineTest, type Pattern, regexPattern } from '../../domain/logs/filter.ts';
+import { type Level, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
 import { hasRequests, isUsableName, type LogSource, staticPods } from '../../domain/logs/source.ts';
 import { readTime } from '../../domain/logs/times.ts';
 import { limitBacktracking } from '../../text/linear-regex.ts';
@@ -44,7 +44,7 @@ function checkName(what: string, name: string): void {
   if (!isUsableName(name)) throw usage(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
 }
 
-function patternOf(grep: string | null): Pattern | null {
+function parseGrepOption(grep: string | null): Pattern | null {
   if (grep === null) return null;
   limitBacktracking();
   const read = regexPattern(grep);
@@ -57,7 +57,7 @@ function levelFrom(text: string | null): Level {
   if (text === null) return noLevel;
   const letters: readonly string[] = levelLetters;
   const letter = letters.indexOf(text.toUpperCase());
-  const level = letter > 0 ? (letter as Level) : levelOf(text);
+  const level = letter > 0 ? (letter as Level) : parseLogLevel(text);
   if (level !== noLevel) return level;
   const known = levelNames.slice(1).join(', ');
   throw usage(`--level ${JSON.stringify(sanitizeLine(text))}; use ${known}`);
@@ -120,7 +120,7 @@ export function readWanted(typed: LogsRequest, now: number): LogsWanted {
     kernel: typed.kernel && !typed.previous,
     previous: typed.previous,
     events: typed.events,
-    test: testOf({ include: [], exclude: [], level: levelFrom(typed.level) }, patternOf(typed.grep)),
+    test: compileLogFilter({ include: [], exclude: [], level: levelFrom(typed.level) }, parseGrepOption(typed.grep)),
     ...spanFrom(typed, now),
     tail: tailFrom(typed.tail, typed.follow),
     follow: typed.follow,

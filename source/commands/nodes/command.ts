@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { nodesOf } from '../usage.ts';
+import { parseNodeArguments } from '../usage.ts';
 
 export const nodes = defineCommand({
   name: 'nodes',
@@ -8,7 +8,7 @@ export const nodes = defineCommand({
   summary: 'list nodes and their health',
   options: {},
   refusesOnce: null,
-  read: (_values, words) => nodesOf(words),
+  read: (_values, words) => parseNodeArguments(words),
   async run(program, named, shutdown) {
     const { flags } = program;
     const nodes = named.length === 0 ? flags.nodes : [...named, ...(flags.nodes ?? [])];

@@ -15,7 +15,7 @@ import {
   selectStorage,
   selectUncertainReason,
 } from '../../state/selectors.ts';
-import { isNothingRead, snapshotOf } from '../../state/snapshot.ts';
+import { buildJsonSnapshot, isNothingRead } from '../../state/snapshot.ts';
 import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -30,15 +30,15 @@ import { readCluster } from '../shared/read-cluster.ts';
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
 const sinceBoot = 'CPU SINCE BOOT';
 
-function exitCodeOf(state: ClusterState, now: number): number {
-  const snapshot = snapshotOf(state, now);
+function getExitCode(state: ClusterState, now: number): number {
+  const snapshot = buildJsonSnapshot(state, now);
   if (isNothingRead(snapshot)) return exitCodes.nothingRead;
   return snapshot.cluster.health === 'healthy' ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
 /** Builds the object for `--json`, which is documented in docs/dev/json.md. */
 export function jsonOutput(state: ClusterState, now: number): Output {
-  return { text: `${JSON.stringify(snapshotOf(state, now), null, 2)}\n`, exitCode: exitCodeOf(state, now) };
+  return { text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`, exitCode: getExitCode(state, now) };
 }
 
 /** Builds the plain table for `--once`, with full reasons below it. It ignores the width, as it may be piped. */
@@ -81,7 +81,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
     ...(state.trouble?.hint ? [`→ ${state.trouble.hint}`] : []),
     ...(due.length > 0 ? ['', ...due] : []),
   ];
-  return { text: `${lines.join('\n')}\n`, exitCode: exitCodeOf(state, now) };
+  return { text: `${lines.join('\n')}\n`, exitCode: getExitCode(state, now) };
 }
 
 /** Marks every node as failing, so that each one shows why it has no data. */

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { needsTerminal, nodesOf, usage } from '../usage.ts';
+import { needsTerminal, parseNodeArguments, usage } from '../usage.ts';
 
 export const replace = defineCommand({
   name: 'replace',
@@ -12,7 +12,7 @@ export const replace = defineCommand({
   refusesOnce: '--dry-run prints what would be done',
   checksAllNodes: true,
   read({ nodes, json, 'dry-run': isDryRun = false }, words) {
-    const [node, ...others] = nodesOf([...words, ...(nodes ?? [])]);
+    const [node, ...others] = parseNodeArguments([...words, ...(nodes ?? [])]);
     if (node === undefined) throw usage('replace needs a node', 'run: talos-tui replace NODE');
     if (others.length > 0) throw usage('replace takes one node at a time', 'run it once for each node');
     if (json && !isDryRun) throw usage('--json works only with --dry-run');

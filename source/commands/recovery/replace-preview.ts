@@ -1,7 +1,12 @@
 import { stillReady } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { nextReplacement, nothingReplaced, type Removal, removalsOf } from '../../domain/recovery/replacement.ts';
+import {
+  listPendingRemovals,
+  nextReplacement,
+  nothingReplaced,
+  type Removal,
+} from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { whenIn } from '../../program/actions/when-in.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -39,7 +44,11 @@ async function checked(actions: ActionsSource, request: Removal): Promise<Action
   return step && refusal !== null ? { ...step, blocked: [refusal] } : step;
 }
 
-async function previewOf(engine: Engine, setup: ClusterSetup, node: NodeRecord): Promise<ReplacementPreview> {
+async function buildReplacementPreview(
+  engine: Engine,
+  setup: ClusterSetup,
+  node: NodeRecord,
+): Promise<ReplacementPreview> {
   const actions = openActions(engine, setup, () => null);
   const shown = (step: ActionStep): Preview =>
     previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), []);
@@ -57,7 +66,7 @@ async function previewOf(engine: Engine, setup: ClusterSetup, node: NodeRecord):
   if (next.kind === 'blocked') return blockedBy(next.message);
   if (next.kind === 'wait') return blockedBy(stillReady(target.name));
   const first = await checked(actions, next.request);
-  const steps = removalsOf(remains, nothingReplaced).flatMap((request, index): PreviewedStep[] => {
+  const steps = listPendingRemovals(remains, nothingReplaced).flatMap((request, index): PreviewedStep[] => {
     const step = index === 0 ? first : actions.plan(request).steps[0];
     if (!step) return [];
     const { command, does } = shown(step);
@@ -75,7 +84,7 @@ const titles: Readonly<Record<PreviewedStep['action'], string>> = {
   'delete node': 'delete the Node object',
 };
 
-function linesOf({ verdict, node, steps, findings }: ReplacementPreview): readonly string[] {
+function replacementPreviewLines({ verdict, node, steps, findings }: ReplacementPreview): readonly string[] {
   const { name, address } = node;
   return [
     `replace ${name}${name === address ? '' : ` (${address})`}`,
@@ -97,9 +106,9 @@ export async function previewReplacement(
   node: NodeRecord,
   isJson: boolean,
 ): Promise<Output> {
-  const preview = await previewOf(engine, setup, node);
+  const preview = await buildReplacementPreview(engine, setup, node);
   return {
-    text: isJson ? jsonText({ action: 'replace', ...preview }) : plainText(linesOf(preview)),
+    text: isJson ? jsonText({ action: 'replace', ...preview }) : plainText(replacementPreviewLines(preview)),
     exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,
   };
 }

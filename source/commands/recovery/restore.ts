@@ -1,4 +1,4 @@
-import { planesOf } from '../../domain/etcd-members.ts';
+import { groupControlPlanes } from '../../domain/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
   type ManualRestoreSnapshot,
@@ -11,7 +11,7 @@ import { startMemory } from '../../domain/recovery/restore-state.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
-import { decryptionOf, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
+import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { jsonText, type Output, warn } from '../shared/print.ts';
@@ -22,11 +22,11 @@ function toManualRestoreSnapshot(
   ageIdentity: string | null,
 ): ManualRestoreSnapshot {
   if (encrypted === null) return { file, isCopy, before: [] };
-  const { file: name, command } = decryptionOf(encrypted, ageIdentity ?? '');
+  const { file: name, command } = buildDecryptCommand(encrypted, ageIdentity ?? '');
   return { file: name, isCopy, before: ['The snapshot must be decrypted first:', { command }] };
 }
 
-const exitCodeOf = {
+const exitCodeByRestoreStep = {
   'has quorum': exitCodes.healthy,
   unknown: exitCodes.nothingRead,
   blocked: exitCodes.notHealthy,
@@ -64,7 +64,7 @@ export async function planRestore(
     ...restorePreviewLines(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
   ];
   const step = restoreOutlook(observation, preview);
-  const exitCode = exitCodeOf[step];
+  const exitCode = exitCodeByRestoreStep[step];
   if (!isJson) {
     const wrapped = lines.flatMap((line) => (typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`]));
     return { text: `${wrapped.join('\n')}\n`, exitCode };
@@ -73,7 +73,7 @@ export async function planRestore(
   const restore = {
     step,
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
-    silent: step === 'has quorum' ? [] : planesOf(observation.nodes).silent.map(({ address }) => address),
+    silent: step === 'has quorum' ? [] : groupControlPlanes(observation.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     warnings: restoreWarnings(observation, preview),
   };

@@ -1,15 +1,15 @@
 import { durationText } from '../../domain/duration.ts';
-import { taskTitle, unitOf } from '../../domain/run/kinds.ts';
-import { leftRunningOf } from '../../domain/run/left-running.ts';
+import { getRunUnit, taskTitle } from '../../domain/run/kinds.ts';
+import { describeRunLeftovers } from '../../domain/run/left-running.ts';
 import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
-import { describeDowngradeOption, nextOf } from '../../domain/run/report.ts';
-import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
-import { isComplete, isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
+import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
+import { awaitedNow, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getCurrentStep, isComplete, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
-import { conditionOf, describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
-import { counted, someOf } from '../../domain/words.ts';
+import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/words.ts';
+import { counted, formatShortList } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { runOf } from '../../ui/pages/run-view.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
 
 /** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
 function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): string | null {
@@ -40,7 +40,7 @@ function isNews(old: StepRow | undefined, row: StepRow): boolean {
 
 /** Lists the current node's progress and the errors that talosctl printed. */
 function stepLines(before: RunProgress | null, now: RunProgress): readonly string[] {
-  const turn = turnOf(now.state);
+  const turn = getCurrentStep(now.state);
   if (!turn) return [];
   const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
   const old = isSameStep ? nodeSteps(before) : [];
@@ -97,7 +97,7 @@ function kindLines(before: RunView, now: RunView): readonly string[] {
 function headLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
   const { nodes } = state.plan;
   return [
-    `${taskTitle(state.plan)}, ${counted(nodes.length, unitOf(nodes))}`,
+    `${taskTitle(state.plan)}, ${counted(nodes.length, getRunUnit(nodes))}`,
     `journal: ${journal}`,
     ...(meanwhile.length === 0 ? [] : ['while you were away:', ...meanwhile]),
   ];
@@ -130,7 +130,7 @@ function verdictLines(run: RunProgress, index: number, node: RunNode, own: NodeS
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
   const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
-  const { heading, explanation } = conditionOf(run.state, index, isReportedDone);
+  const { heading, explanation } = describeStepCondition(run.state, index, isReportedDone);
   return [
     `${node.name}: ${heading}`,
     ...(explanation === '' ? [] : [explanation]),
@@ -149,7 +149,7 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
     ];
     if (isChanged(reportedFields(old), reportedFields(own))) return verdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
-    return isWaiting ? [`${node.name}: waiting: ${someOf(own.reasons, maxReasonsPerLine)}`] : [];
+    return isWaiting ? [`${node.name}: waiting: ${formatShortList(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 
@@ -165,13 +165,13 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
     action,
   ];
   if (before && !isChanged(stand(before), stand(state))) return [];
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return endedLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
   const words = describeRunPhase(state);
   if (isInFinalCheck(state)) return [words];
   const { length } = state.plan.nodes;
-  const place = length === 1 ? '' : `${unitOf(state.plan.nodes)} ${state.at + 1} of ${length}: `;
+  const place = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // The node's verdict has already been printed on its own line.
   if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
   if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
@@ -179,24 +179,24 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
 }
 
 /** A run's report is written next to its journal, as Markdown and as JSON. */
-const reportOf = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
+const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
 
 /** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
 function nextStep(state: RunState): readonly string[] {
-  const next = isComplete(state) ? nextOf(state) : null;
+  const next = isComplete(state) ? describeNextUpgradeStep(state) : null;
   return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
 }
 
 /** These lines are printed once the report has been written. */
 const reported = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
-  `report: ${reportOf(journal)}`,
+  `report: ${getReportPath(journal)}`,
   ...nextStep(state),
 ];
 
 function endedLines(run: RunProgress): readonly string[] {
   const { state, report } = run;
-  const left = leftRunningOf(state);
+  const left = describeRunLeftovers(state);
   return [
     `the run is ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
@@ -223,8 +223,10 @@ function activityLines(before: RunProgress | null, { activity }: RunProgress, at
 }
 
 function remedyLines(before: RunState | null, now: RunState): readonly string[] {
-  const said = before ? remediesOf(awaitedNow(before)) : [];
-  return remediesOf(awaitedNow(now)).flatMap((remedy) => (said.includes(remedy) ? [] : [`what to do: ${remedy}`]));
+  const said = before ? listDistinctRemedies(awaitedNow(before)) : [];
+  return listDistinctRemedies(awaitedNow(now)).flatMap((remedy) =>
+    said.includes(remedy) ? [] : [`what to do: ${remedy}`],
+  );
 }
 
 function runLines(before: RunProgress | null, now: RunProgress, at: number, isUnattended: boolean): readonly string[] {
@@ -250,9 +252,9 @@ function runLines(before: RunProgress | null, now: RunProgress, at: number, isUn
  * @param isUnattended - true if no user is asked, so no line says that the run is waiting for an answer
  */
 export function nextLines(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
-  const run = runOf(now);
+  const run = getRunProgress(now);
   return [
     ...kindLines(before, now),
-    ...(run ? runLines(runOf(before), run, at, isUnattended && now.kind === 'ours') : []),
+    ...(run ? runLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
   ];
 }

@@ -8,7 +8,7 @@ import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';
-import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
+import { getRunStateKey, type Intent, type RunChoiceWanted, type RunQuestion, runQuestion } from './run-question.ts';
 import { createTrialReminder, fullRunStatusLines, signOfLife } from './standing-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
@@ -44,7 +44,7 @@ const reportMs = 10_000;
 const staleConfirmationMessage = 'Nothing was started, because something has changed in the meantime.';
 
 /** Returns how the run ended, or null while it continues or its report is still expected. */
-function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
+function getFollowResult(view: RunView, isReportAwaited: boolean): RunEnd | null {
   if (view.kind === 'broken' || view.kind === 'none') return 'incomplete';
   if (view.kind === 'looking') return null;
   const { run } = view;
@@ -90,7 +90,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
           if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([staleConfirmationMessage]);
           break;
         case 'want':
-          if (view.kind === 'ours') want({ choice: intent.choice, stand: standOf(view.run.state) });
+          if (view.kind === 'ours') want({ choice: intent.choice, stand: getRunStateKey(view.run.state) });
           break;
         case 'choose':
           wanted = null;
@@ -125,7 +125,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       const lines = nextLines(printedView, view, now(), dialogue.isUnattended);
       printedView = view;
       void dialogue.say(lines);
-      const end = endOf(view, isReportAwaited);
+      const end = getFollowResult(view, isReportAwaited);
       if (end !== null) {
         finish(end);
         return;

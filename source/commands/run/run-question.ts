@@ -1,9 +1,9 @@
 import type { CheckStatus, PlannedCommand } from '../../domain/preflight/plan.ts';
-import { choicesOf } from '../../domain/run/choices.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { actions } from '../../domain/run/kinds.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import { awaitedNow } from '../../domain/run/storage-wait.ts';
-import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, RunState } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -32,18 +32,18 @@ export interface RunChoiceWanted {
 }
 
 /** The key changes when the node, phase or question changes, or when an override would cover something else. */
-export const standOf = (state: RunState): string =>
+export const getRunStateKey = (state: RunState): string =>
   [state.phase, state.at, state.ticket, ...awaitedNow(state).flatMap(({ key, extent }) => [key, extent])].join(' ');
 
 type Offer = readonly [QuestionOption, Intent];
 
-const intentOf = (choice: Choice): Intent => ({
+const toIntent = (choice: Choice): Intent => ({
   kind: isTyped(choice) ? 'want' : 'choose',
   choice,
 });
 
 /** The option has only a label, such as "skip" or "abort", and no description. */
-const short = (choice: Choice): Offer => [option(choice), intentOf(choice)];
+const short = (choice: Choice): Offer => [option(choice), toIntent(choice)];
 
 const pause: Offer = [option('pause'), { kind: 'pause' }];
 const resume: Offer = [option('continue'), { kind: 'resume' }];
@@ -64,7 +64,7 @@ const statuses: readonly (readonly [CheckStatus, string])[] = [
 ];
 
 /** Returns text such as "checks: 17 passed, 2 with a warning". */
-function countsOf(checks: readonly RunCheck[]): string {
+function formatCheckCounts(checks: readonly RunCheck[]): string {
   const parts = statuses.flatMap(([status, label]) => {
     const count = checks.filter((check) => check.status === status).length;
     return count === 0 ? [] : [`${count} ${label}`];
@@ -75,12 +75,12 @@ function countsOf(checks: readonly RunCheck[]): string {
 type Shown = (command: PlannedCommand) => string;
 
 function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion | null {
-  const [turn, confirm] = [turnOf(state), getRunConfirmationText(state)];
+  const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
   const { asked } = state;
   if (!turn || !confirm || !asked) return null;
   const { name } = turn.node;
   const offers: readonly Offer[] = [
-    ...choicesOf(state)
+    ...listAvailableChoices(state)
       .filter((choice) => choice === 'skip' || choice === 'revert')
       .map(short),
     pause,
@@ -89,7 +89,9 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
   const text = [
     ...(checks.length === 0
       ? []
-      : [`Before ${name} ${actions[state.action].takesDown ? 'goes down' : 'is changed'}: ${countsOf(checks)}.`]),
+      : [
+          `Before ${name} ${actions[state.action].takesDown ? 'goes down' : 'is changed'}: ${formatCheckCounts(checks)}.`,
+        ]),
     ...asked.warnings.map((warning) => `Warning: ${warning}`),
     ...asked.does,
     ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
@@ -105,18 +107,18 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
 }
 
 function failed({ state, step }: RunProgress): RunQuestion {
-  const choices = choicesOf(state);
+  const choices = listAvailableChoices(state);
   const offers = choices.map((choice): Offer => {
     const { does } = describeRunChoice(choice, state, step?.told ?? null);
-    return [option(choice, does), intentOf(choice)];
+    return [option(choice, does), toIntent(choice)];
   });
   const support: Offer = [option('support bundle', 'Collects one from this node, for support.'), { kind: 'support' }];
-  return from(`failed ${standOf(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
+  return from(`failed ${getRunStateKey(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
 }
 
 function busy({ state }: RunProgress): RunQuestion {
   const { pauseWanted, phase } = state;
-  const choices = choicesOf(state);
+  const choices = listAvailableChoices(state);
   const afterwards = phase === 'working' && pauseWanted !== null ? resume : pause;
   const offers = [...(isInFinalCheck(state) ? [] : [afterwards]), ...choices.map(short)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
@@ -130,12 +132,12 @@ function busy({ state }: RunProgress): RunQuestion {
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
 function confirmChoiceQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
-  const name = turnOf(state)?.node.name ?? 'it';
+  const name = getCurrentStep(state)?.node.name ?? 'it';
   const { word, purpose } = isTyped(choice)
     ? choiceQuestion(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
   const { does } = describeRunChoice(choice, state, step?.told ?? null);
-  const { question, options } = from(`${word} ${standOf(state)}`, [does], [[option('back'), { kind: 'back' }]]);
+  const { question, options } = from(`${word} ${getRunStateKey(state)}`, [does], [[option('back'), { kind: 'back' }]]);
   return {
     question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
     typed: { kind: 'choose', choice },
@@ -146,7 +148,8 @@ function confirmChoiceQuestion({ state, step }: RunProgress, choice: Choice): Ru
 function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
   const { state, trouble } = run;
   if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
-  const isWanted = wanted !== null && wanted.stand === standOf(state) && choicesOf(state).includes(wanted.choice);
+  const isWanted =
+    wanted !== null && wanted.stand === getRunStateKey(state) && listAvailableChoices(state).includes(wanted.choice);
   if (isWanted) return confirmChoiceQuestion(run, wanted.choice);
   switch (state.phase) {
     case 'ended':
@@ -157,9 +160,9 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
       return failed(run);
     case 'paused':
       return from(
-        `paused ${standOf(state)}`,
+        `paused ${getRunStateKey(state)}`,
         ['It does not continue on its own.'],
-        [resume, ...choicesOf(state).map(short)],
+        [resume, ...listAvailableChoices(state).map(short)],
       );
     default:
       return busy(run);

@@ -2,19 +2,19 @@ import { describeLastSeen, durationText, usualTime } from '../../domain/duration
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { describeDrainDelay, lateEvictions } from '../../domain/run/choice-words.ts';
 import { staysAway } from '../../domain/run/kinds.ts';
-import { nodeSteps, workOf } from '../../domain/run/node-steps.ts';
+import { getStepDurationKind, nodeSteps } from '../../domain/run/node-steps.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
-import { taskAt, turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep, taskAt } from '../../domain/run/turn.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { runOf } from '../../ui/pages/run-view.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
 import { aboutNode } from './next-lines.ts';
 
 const stepMs = 30_000;
 
 /** Describes the time left in a trial. Returns null if no change is on trial. */
 function trialLine(view: RunView, now: number): string | null {
-  const run = runOf(view);
+  const run = getRunProgress(view);
   if (run?.trialEndsAt == null) return null;
   return describeTrialCountdown(run.state, run.trialEndsAt - now);
 }
@@ -23,7 +23,7 @@ function trialLine(view: RunView, now: number): string | null {
 export function createTrialReminder(print: (line: string) => void): (view: RunView, now: number) => void {
   let said = '';
   return (view, now) => {
-    const run = runOf(view);
+    const run = getRunProgress(view);
     const ends = run?.trialEndsAt ?? now;
     const step = `${Math.ceil((ends - now) / stepMs)} ${run?.state.step?.isRevertChosen}`;
     const line = trialLine(view, now);
@@ -47,7 +47,7 @@ function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boo
 
 /** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
 function rowLines(run: RunProgress, at: number): readonly string[] {
-  const name = turnOf(run.state)?.node.name;
+  const name = getCurrentStep(run.state)?.node.name;
   const row = nodeSteps(run).find(({ state }) => state === 'running');
   if (name === undefined || !row || run.state.phase !== 'working') return [];
   const since = row.startedAt === null ? '' : ` since ${durationText(at - row.startedAt)}`;
@@ -69,14 +69,14 @@ function activityLines({ activity }: RunProgress, at: number): readonly string[]
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
 export function signOfLife(view: RunView, moment: Moment): readonly string[] {
-  const run = runOf(view);
+  const run = getRunProgress(view);
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
   const lines = [...rowLines(run, moment.at), ...activityLines(run, moment.at), ...drainLines(run, moment, false)];
   return lines.length > 0 ? lines : [describeRunPhase(run.state)];
 }
 
-const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
+const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[] =>
   turns.flatMap(({ startedAt, endedAt }, index) =>
     state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null ? [endedAt - startedAt] : [],
   );
@@ -84,7 +84,7 @@ const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
 /** These lines are printed when the user presses Enter on an empty line. */
 export function fullRunStatusLines(view: RunView, moment: Moment): readonly string[] {
   if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
-  const run = runOf(view);
+  const run = getRunProgress(view);
   if (!run) return 'words' in view ? [view.words] : [];
   const { state, step, trouble } = run;
   const isWorking = state.phase === 'working';
@@ -94,7 +94,7 @@ export function fullRunStatusLines(view: RunView, moment: Moment): readonly stri
     ...(view.kind === 'theirs' ? [view.words] : []),
     ...(trial === null ? [] : [trial]),
     ...state.plan.nodes.map(({ name }, index) => aboutNode(name, describeRunNode(state, index))),
-    ...(isWorking ? [`per node: ${usualTime(durationsOf(run), workOf(state))}`] : []),
+    ...(isWorking ? [`per node: ${usualTime(listDoneNodeDurations(run), getStepDurationKind(state))}`] : []),
     ...rowLines(run, moment.at),
     ...activityLines(run, moment.at),
     ...drainLines(run, moment, true),

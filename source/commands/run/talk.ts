@@ -9,7 +9,7 @@ import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { runOf } from '../../ui/pages/run-view.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { warn } from '../shared/print.ts';
@@ -19,7 +19,7 @@ import { warn } from '../shared/print.ts';
  * @param left - one sentence for each operation that continues on its own
  */
 export function leavingLines(view: RunView, left: readonly string[]): readonly string[] {
-  const run = runOf(view);
+  const run = getRunProgress(view);
   if (view.kind === 'theirs') return ['left: the run continues in the other talos-tui'];
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
   if (run.state.phase === 'ended') return [];

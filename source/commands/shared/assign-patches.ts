@@ -1,4 +1,4 @@
-import { assignmentLines, howToReassign, patchAnswersOf, reassigned } from '../../domain/drift/assignment.ts';
+import { assignmentLines, howToReassign, reassigned, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { unconfirmedPatches } from '../../program/drift/drift.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { Dialogue } from './dialogue.ts';
@@ -26,7 +26,7 @@ export async function askAboutPatches(
     else patches = changed;
   }
   try {
-    await dialogue.say([`saved in ${await open.save(patchAnswersOf(patches))}`]);
+    await dialogue.say([`saved in ${await open.save(toNodesByPatch(patches))}`]);
     return true;
   } catch (error) {
     await dialogue.say([`not saved: ${explainError(error)}`]);

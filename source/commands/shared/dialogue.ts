@@ -1,5 +1,12 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { isAsShown, parseAnswer, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
+import {
+  formatQuestionPrompt,
+  isAsShown,
+  parseAnswer,
+  type Question,
+  questionLines,
+  type TypedAnswer,
+} from './question.ts';
 
 /** The input of a terminal that is in line mode. */
 export interface LineSource {
@@ -165,7 +172,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   const promptAgain = (): readonly string[] => {
     if (!current?.isLive) return [];
     shown = current.question;
-    return [promptOf(shown)];
+    return [formatQuestionPrompt(shown)];
   };
 
   const answer = (open: Open, line: string): void => {

@@ -1,10 +1,10 @@
 import {
   type ClusterSetup,
   find,
+  listStartupWarnings,
   type Missing,
   missingLines,
   practiceHint,
-  warningsOf,
   whatIsMissing,
 } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -51,7 +51,7 @@ export async function findPlainly(
   if (missing?.kind === 'configuration') {
     throw new AppError('configuration', missingLines(missing).join('\n'), practiceHint);
   }
-  for (const warning of warningsOf(setup.settings, Date.now())) warn(warning);
+  for (const warning of listStartupWarnings(setup.settings, Date.now())) warn(warning);
   if (missing) warn([...missingLines(missing), practiceHint].join('\n'));
   return { setup, missing };
 }

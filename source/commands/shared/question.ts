@@ -31,7 +31,7 @@ export type TypedAnswer =
 export const option = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
 /** If the confirmation word is a number (a node named "1"), options get a "#", which no name contains. */
-function numberOf({ typed }: Question, index: number): string {
+function formatOptionNumber({ typed }: Question, index: number): string {
   const number = String(index + 1);
   return typed !== null && /^\d+$/.test(typed.word) ? `#${number}` : number;
 }
@@ -59,10 +59,10 @@ function labelPrompt(question: Question): string {
 }
 
 /** Returns the last line of a question, which says what to type. */
-export function promptOf(question: Question): string {
+export function formatQuestionPrompt(question: Question): string {
   if (hasLabels(question)) return labelPrompt(question);
   const { typed, options, other } = question;
-  const numbers = options.map((_, index) => numberOf(question, index));
+  const numbers = options.map((_, index) => formatOptionNumber(question, index));
   const named = options.map(({ label }, index) => `${numbers[index]} ${label}`).join(', ');
   const range = options.length === 1 ? 'number 1' : `a number from ${numbers[0]} to ${numbers.at(-1)}`;
   const parts = [
@@ -77,10 +77,10 @@ export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
   const isByLabel = hasLabels(question);
   const list = options.map(({ label, words }, index) => {
-    const head = isByLabel ? label : `${numberOf(question, index)} ${label}`;
+    const head = isByLabel ? label : `${formatOptionNumber(question, index)} ${label}`;
     return words === null ? head : `${head}: ${words}`;
   });
-  return [...text, ...(isListed(question) ? list : []), promptOf(question)];
+  return [...text, ...(isListed(question) ? list : []), formatQuestionPrompt(question)];
 }
 
 /** Returns true if the typed number selects the same option as in the question that the user last saw. */
@@ -96,7 +96,7 @@ export function parseAnswer(question: Question, line: string): TypedAnswer | nul
   const text = line.trim();
   const isByLabel = hasLabels(question);
   const index = question.options.findIndex(
-    ({ label }, at) => numberOf(question, at) === text || (isByLabel && label === text),
+    ({ label }, at) => formatOptionNumber(question, at) === text || (isByLabel && label === text),
   );
   if (index >= 0) return { kind: 'option', index };
   return question.other === null || text === '' ? null : { kind: 'other', text };

@@ -1,11 +1,11 @@
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { findMachines } from '../../program/machine-names.ts';
 import { showReleases } from '../../program/releases/show-releases.ts';
 import { readRemembered } from '../../program/remembered-file.ts';
-import { addressOf } from '../../program/upgrade/choices.ts';
+import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
 import { readDeadlineMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -39,7 +39,7 @@ export function whileAnswered<T>(state: ClusterState, find: () => T): T {
 export function namedNodes(names: readonly string[], { nodes }: ClusterState): readonly NodeRecord[] {
   const all = selectNodes(nodes);
   if (names.length === 0) return all;
-  const wanted = new Set(names.map((name) => addressOf(name, all)));
+  const wanted = new Set(names.map((name) => resolveNodeAddress(name, all)));
   return all.filter(({ address }) => wanted.has(address));
 }
 
@@ -68,7 +68,7 @@ interface ReadNodes {
 }
 
 /** Returns null if a node may not belong to this cluster, or if the user has configured a fixed node list. */
-async function addressesOf(
+async function resolveKnownAddresses(
   { settings, transport, stateFolder }: ClusterSetup,
   names: readonly string[],
 ): Promise<readonly string[] | null> {
@@ -76,9 +76,9 @@ async function addressesOf(
   const remembered = readRemembered(stateFolder, settings).nodes;
   const { addresses, machines } = await findMachines(names, { settings, transport, remembered });
   const listed = machines.map(({ address }) => address);
-  const known = [...listed, ...settings.nodes, ...settings.endpoints, ...Object.keys(remembered)].map(hostOf);
+  const known = [...listed, ...settings.nodes, ...settings.endpoints, ...Object.keys(remembered)].map(toCanonicalHost);
   const found = names.map((name) => addresses.get(name) ?? '');
-  return found.every((address) => known.includes(hostOf(address))) ? [...new Set(found)] : null;
+  return found.every((address) => known.includes(toCanonicalHost(address))) ? [...new Set(found)] : null;
 }
 
 /**
@@ -93,7 +93,7 @@ export async function readNodes(
   isWhole = false,
   isEnough?: IsEnough,
 ): Promise<ReadNodes> {
-  const only = isWhole ? null : await addressesOf(setup, names);
+  const only = isWhole ? null : await resolveKnownAddresses(setup, names);
   const settings = only && ({ ...setup.settings, nodes: only, nodesFrom: 'configuration' } as const);
   const engine = await readCluster(settings ? { ...setup, settings } : setup, shutdown, isEnough);
   return { engine, nodes: namedNodes(only ? [] : names, engine.store.getState()) };

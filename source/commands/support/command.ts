@@ -1,5 +1,5 @@
 import { defineCommand, type Values } from '../command.ts';
-import { nodesOf, usage } from '../usage.ts';
+import { parseNodeArguments, usage } from '../usage.ts';
 
 const options = {
   output: { type: 'string', short: 'O', value: 'FILE', help: 'where to write the bundle' },
@@ -13,7 +13,7 @@ function read(values: Values<typeof options>, words: readonly string[]) {
   if (values.output === '') throw usage('--output needs a non-empty path');
   return {
     /** These are node names or addresses. An empty list means all nodes. */
-    nodes: nodesOf(words),
+    nodes: parseNodeArguments(words),
     /** If this is null, a file with a generated name is written to the working directory. */
     file: values.output ?? null,
     /** If false, the bundle is not encrypted for Sidero Labs, even if this talosctl would do so by default. */

@@ -37,7 +37,11 @@ function ofNode(file: string, name: string, isOne: boolean): string {
 }
 
 /** Chooses the file for each node's bundle. If `typed` is null, the working directory is used. */
-function targetsOf(nodes: readonly NamedNode[], typed: string | null, isEncrypted: boolean): readonly SupportTarget[] {
+function buildSupportTargets(
+  nodes: readonly NamedNode[],
+  typed: string | null,
+  isEncrypted: boolean,
+): readonly SupportTarget[] {
   const { workingDirectory, homeDirectory } = userPlaces();
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
@@ -58,43 +62,43 @@ function reportProgress(files: SupportFiles): () => void {
   });
 }
 
-const bundleOf = ({ collected }: SupportPart) => (collected && 'bundle' in collected ? collected.bundle : null);
+const getBundle = ({ collected }: SupportPart) => (collected && 'bundle' in collected ? collected.bundle : null);
 
-function problemsOf({ collected }: SupportPart): readonly string[] {
+function listBundleProblems({ collected }: SupportPart): readonly string[] {
   if (!collected) return ['it was not collected'];
   if ('problem' in collected) return [collected.problem];
   return collected.bundle.problems.map(({ source, message }) => `${source}: ${message}`);
 }
 
-function linesOf(parts: readonly SupportPart[]): string {
+function formatBundlePaths(parts: readonly SupportPart[]): string {
   const lines = parts.flatMap((part) => {
-    const bundle = bundleOf(part);
+    const bundle = getBundle(part);
     return bundle ? [`${part.name}: ${bundle.file} (${describeBundle(bundle)[0]})`] : [];
   });
   return lines.map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 
-function jsonOf(parts: readonly SupportPart[]): string {
+function formatBundlesJson(parts: readonly SupportPart[]): string {
   const bundles = parts.map((part) => {
-    const { file = null, bytes = null, entries = null } = bundleOf(part) ?? {};
+    const { file = null, bytes = null, entries = null } = getBundle(part) ?? {};
     return {
       node: part.address,
       name: part.name,
       path: file,
       bytes,
       files: entries,
-      problems: problemsOf(part),
+      problems: listBundleProblems(part),
     };
   });
   return jsonText({ bundles });
 }
 
-function exitCodeOf(parts: readonly SupportPart[]): number {
-  if (parts.every((part) => bundleOf(part) === null)) return exitCodes.nothingRead;
-  return parts.every((part) => problemsOf(part).length === 0) ? exitCodes.healthy : exitCodes.notHealthy;
+function getExitCode(parts: readonly SupportPart[]): number {
+  if (parts.every((part) => getBundle(part) === null)) return exitCodes.nothingRead;
+  return parts.every((part) => listBundleProblems(part).length === 0) ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-async function nodesOf(
+async function resolveSupportNodes(
   program: ProgramOptions,
   wanted: SupportFlags,
   setup: ClusterSetup,
@@ -116,21 +120,21 @@ async function run(
 ): Promise<Output> {
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
-  const nodes = await nodesOf(program, wanted, setup);
+  const nodes = await resolveSupportNodes(program, wanted, setup);
   const engine = startEngine({ ...setup, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
   const files = supportFiles(engine);
   await files.open();
   const { version } = files.getState();
   const isEncrypted = wanted.encrypts && encryptsBundles(version);
-  const targets = targetsOf(nodes, wanted.file, isEncrypted);
+  const targets = buildSupportTargets(nodes, wanted.file, isEncrypted);
   const stopTelling = process.stderr.isTTY ? reportProgress(files) : () => {};
   await files.start({ targets, encrypts: wanted.encrypts });
   stopTelling();
   const { parts } = files.getState();
-  for (const part of parts) for (const problem of problemsOf(part)) warn(`${part.name}: ${problem}`);
-  if (parts.some((part) => bundleOf(part) !== null)) warn(isEncrypted ? onlyForSideroLabs : beforeItIsGivenAway);
-  return { text: program.json ? jsonOf(parts) : linesOf(parts), exitCode: exitCodeOf(parts) };
+  for (const part of parts) for (const problem of listBundleProblems(part)) warn(`${part.name}: ${problem}`);
+  if (parts.some((part) => getBundle(part) !== null)) warn(isEncrypted ? onlyForSideroLabs : beforeItIsGivenAway);
+  return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
 }
 
 /**

@@ -2,7 +2,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
-import { nodesOf, oneOf, usage } from '../usage.ts';
+import { parseNodeArguments, parseOptionChoice, usage } from '../usage.ts';
 
 /** A request to print a tab of the node screen. */
 export interface TabCommand {
@@ -47,7 +47,7 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
         network: { isWhole: true, connections: 'each', hasPrograms: true },
         ...choose?.(values as Values<T>, typed),
       },
-      nodes: nodesOf(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
+      nodes: parseNodeArguments(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
     }),
     run: async (program, request, shutdown) => (await import('./run.ts')).runTab(program, request, shutdown),
   });
@@ -60,7 +60,7 @@ const secrets = { 'show-secrets': { type: 'boolean', help: 'show secret values' 
 const isPath = (word: string): boolean => word.startsWith('/');
 
 /** A word without a leading slash could be a node or a relative path, so it is refused if there is no path. */
-function pathOf(words: readonly string[]): string {
+function parsePathArgument(words: readonly string[]): string {
   const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isPath);
   if (path === undefined) throw usage('the path on the node must start with /; select nodes with --nodes');
   if (more.length > 0) throw usage('give only one path');
@@ -69,7 +69,7 @@ function pathOf(words: readonly string[]): string {
 
 const besidePath = (words: readonly string[]): readonly string[] => words.filter((word) => !isPath(word));
 
-function resourceOf(words: readonly string[], showsSecrets: boolean): TabChoices['resources'] {
+function parseResourceArguments(words: readonly string[], showsSecrets: boolean): TabChoices['resources'] {
   const [type, id = null, ...more] = words;
   if (more.length > 0) throw usage('get takes a type and an ID; select nodes with --nodes');
   const bad = [type, id].find((word) => word === '' || word?.startsWith('-'));
@@ -101,7 +101,7 @@ export const tabCommandList: readonly AnyCommand[] = [
       },
     },
     choose({ sort }) {
-      const by = oneOf('sort', sort, orders);
+      const by = parseOptionChoice('sort', sort, orders);
       return by === null ? {} : { processes: { ...initialChoices.processes, sort: by } };
     },
   }),
@@ -142,7 +142,7 @@ export const tabCommandList: readonly AnyCommand[] = [
       },
     },
     choose({ namespace }) {
-      const chosen = oneOf('namespace', namespace, namespaces);
+      const chosen = parseOptionChoice('namespace', namespace, namespaces);
       return chosen === null ? {} : { images: { ...initialChoices.images, namespace: chosen } };
     },
   }),
@@ -158,7 +158,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     nodesIn: besidePath,
     summary: 'list the files in a directory; default: /var',
     tab: 'files',
-    choose: (_values, words) => ({ files: { ...initialChoices.files, path: pathOf(words) } }),
+    choose: (_values, words) => ({ files: { ...initialChoices.files, path: parsePathArgument(words) } }),
   }),
   tabCommand({
     name: 'usage',
@@ -168,7 +168,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     tab: 'files',
     choose: (_values, words) => ({
       // The largest entries come first.
-      files: { ...initialChoices.files, path: pathOf(words), mode: 'usage', sort: 'size' },
+      files: { ...initialChoices.files, path: parsePathArgument(words), mode: 'usage', sort: 'size' },
     }),
   }),
   tabCommand({
@@ -177,6 +177,6 @@ export const tabCommandList: readonly AnyCommand[] = [
     summary: 'print any resource, like talosctl get',
     tab: 'resources',
     options: secrets,
-    choose: (values, words) => ({ resources: resourceOf(words, values['show-secrets'] === true) }),
+    choose: (values, words) => ({ resources: parseResourceArguments(words, values['show-secrets'] === true) }),
   }),
 ];

@@ -1,9 +1,9 @@
 import type { Failure } from '../../domain/failure.ts';
-import { errorOf, lastValue, loading } from '../../domain/loaded.ts';
+import { getLoadError, lastValue, loading } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { listed } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { readingOf, type TabsState } from '../../state/tabs/tab-store.ts';
+import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { plainTable } from '../../text/width.ts';
 import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
@@ -19,18 +19,23 @@ export interface NodeTabReadings {
   readonly state: TabsState;
 }
 
-function inputOf({ node, state }: NodeTabReadings, cluster: ClusterState, choices: TabChoices, now: number): TabInput {
+function toTabInput(
+  { node, state }: NodeTabReadings,
+  cluster: ClusterState,
+  choices: TabChoices,
+  now: number,
+): TabInput {
   return {
     node,
     cluster,
     choices,
-    read: (part, words) => readingOf(state, part, words),
+    read: (part, words) => getPartReading(state, part, words),
     now,
   };
 }
 
 /** Returns all sections of the tab, or only the one that the command asks for. */
-function sectionsOf({ sections }: Sheet, { section }: TabCommand): readonly Section[] {
+function selectPrintedSections({ sections }: Sheet, { section }: TabCommand): readonly Section[] {
   return section === null ? sections : sections.filter(({ key }) => key === section);
 }
 
@@ -43,8 +48,8 @@ export function partsOfSection(
 ): ReadonlySet<string> | null {
   if (command.section === null) return null;
   const unread: NodeTabReadings = { node, state: { address: node.address, readings: {} } };
-  const sheet = tab.sheet(inputOf(unread, cluster, command.choices, cluster.clock));
-  return new Set(sectionsOf(sheet, command).flatMap(({ from = [] }) => from));
+  const sheet = tab.sheet(toTabInput(unread, cluster, command.choices, cluster.clock));
+  return new Set(selectPrintedSections(sheet, command).flatMap(({ from = [] }) => from));
 }
 
 interface PartFailure extends Failure {
@@ -63,9 +68,9 @@ const isRead = ({ state }: NodeTabReadings): boolean => {
 const isOfTalosctl = /unknown (command|flag|shorthand)/;
 
 /** Parts that the node's Talos version does not support count as failures only if there is no other result. */
-function failuresOf(node: NodeTabReadings): readonly PartFailure[] {
+function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
   const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly PartFailure[] => {
-    const error = errorOf(loaded);
+    const error = getLoadError(loaded);
     const words: readonly string[] = JSON.parse(key);
     return error
       ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: failureAdvice(error, node.node) }]
@@ -75,9 +80,9 @@ function failuresOf(node: NodeTabReadings): readonly PartFailure[] {
   return known.length > 0 || isRead(node) ? known : all;
 }
 
-function exitCodeOf(nodes: readonly NodeTabReadings[]): number {
+function getExitCode(nodes: readonly NodeTabReadings[]): number {
   const code = readExitCode(nodes.map((node) => ({ isRead: isRead(node) })));
-  return code === 0 && nodes.some((node) => failuresOf(node).length > 0) ? 1 : code;
+  return code === 0 && nodes.some((node) => listPartFailures(node).length > 0) ? 1 : code;
 }
 
 /** Returns true for a section that is plain text rather than a table, such as a configuration or a resource. */
@@ -91,11 +96,11 @@ interface OfNode {
   readonly section: Section;
 }
 
-function linesOf(sections: readonly OfNode[]): readonly string[] {
+function mergedSectionLines(sections: readonly OfNode[]): readonly string[] {
   const [first] = sections;
   if (!first) return [];
   if (isText(first.section)) {
-    if (sections.every(({ section }) => section.rows.length === 0)) return nothingOf(sections);
+    if (sections.every(({ section }) => section.rows.length === 0)) return emptySectionLines(sections);
     // The output is valid YAML, with one document per node.
     return sections.flatMap(({ name, section }, at) => [
       ...(at === 0 ? [] : ['---']),
@@ -109,11 +114,11 @@ function linesOf(sections: readonly OfNode[]): readonly string[] {
   const rows = sections.flatMap(({ name, section }) =>
     section.rows.map((row) => [name, ...(isTree(section) ? indented(row) : row.cells)]),
   );
-  return rows.length === 0 ? nothingOf(sections) : plainTable([header, ...rows]);
+  return rows.length === 0 ? emptySectionLines(sections) : plainTable([header, ...rows]);
 }
 
 /** The placeholder text is printed only once if it is the same for every node. */
-function nothingOf(sections: readonly OfNode[]): readonly string[] {
+function emptySectionLines(sections: readonly OfNode[]): readonly string[] {
   const words = [...new Set(sections.map(({ section }) => section.none ?? ''))];
   return words.length === 1 ? words : plainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
 }
@@ -121,8 +126,8 @@ function nothingOf(sections: readonly OfNode[]): readonly string[] {
 const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);
 
 /** Each failure reason is listed once, because a node that is down fails for every part. */
-function notesOf(node: NodeTabReadings): readonly string[] {
-  const same = Map.groupBy(failuresOf(node), ({ message }) => message);
+function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
+  const same = Map.groupBy(listPartFailures(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
     const parts = listed(failures.map(({ asked }) => asked));
     const hint = failures[0]?.hint ?? null;
@@ -136,7 +141,7 @@ const maxListedNodeNames = 10;
 
 /** Nodes are grouped by failure reason, because a role without permission affects all of them. */
 function allNotes(nodes: readonly NodeTabReadings[]): readonly string[] {
-  const notes = nodes.flatMap((node) => notesOf(node).map((note) => ({ name: nodeName(node.node), note })));
+  const notes = nodes.flatMap((node) => nodeFailureMessages(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
     const areMost = same.length > maxListedNodeNames && same.length > nodes.length / 2;
     const who = areMost ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
@@ -149,7 +154,7 @@ const isOfLiveView = ({ from = [], isOfAll }: Section): boolean => from.length =
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
 function withReason(section: Section, { state }: NodeTabReadings): Section {
-  const errors = (section.from ?? []).map((key) => errorOf(state.readings[key]?.loaded ?? loading));
+  const errors = (section.from ?? []).map((key) => getLoadError(state.readings[key]?.loaded ?? loading));
   const [main] = errors;
   if (main?.kind === 'unimplemented') return { ...section, none: `– ${main.message}` };
   const isReadable = !errors.some((error) => error !== null && error.kind !== 'unimplemented');
@@ -164,26 +169,26 @@ export function tabText(
   now: number,
 ): Output {
   const nodeSections = nodes.flatMap((node): readonly OfNode[] => {
-    const sheet = tabs[command.tab].sheet(inputOf(node, cluster, command.choices, now));
-    return sectionsOf(sheet, command)
+    const sheet = tabs[command.tab].sheet(toTabInput(node, cluster, command.choices, now));
+    return selectPrintedSections(sheet, command)
       .filter((section) => isRead(node) || isOfLiveView(section))
       .map((section) => ({ name: nodeName(node.node), section: withReason(section, node) }));
   });
   const sections = [...Map.groupBy(nodeSections, ({ section }) => section.key).values()];
   const tables = sections.flatMap((same, at) => {
     const title = sections.length === 1 ? null : (same[0]?.section.title ?? null);
-    return [...(at === 0 ? [] : ['']), ...(title === null ? [] : [title]), ...linesOf(same)];
+    return [...(at === 0 ? [] : ['']), ...(title === null ? [] : [title]), ...mergedSectionLines(same)];
   });
   const notes = allNotes(nodes);
   const lines = [...tables, ...(notes.length > 0 && tables.length > 0 ? [''] : []), ...notes];
-  return { text: `${lines.join('\n')}\n`, exitCode: exitCodeOf(nodes) };
+  return { text: `${lines.join('\n')}\n`, exitCode: getExitCode(nodes) };
 }
 
 /**
  * A part may be read at several levels of detail, e.g. connections with and without programs. The known value whose key
  * has the most words wins, regardless of the order of the responses.
  */
-function valuesOf({ state }: NodeTabReadings): Readonly<Record<string, unknown>> {
+function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, unknown>> {
   const values = Object.entries(state.readings).map(([key, { loaded }]) => {
     const [part = '', ...words]: readonly string[] = JSON.parse(key);
     const value = lastValue(loaded);
@@ -204,8 +209,8 @@ export function tabJson(
   const all = nodes.map((node) => ({
     address: node.node.address,
     hostname: lastValue(node.node.facts.hostname) ?? node.node.announced.hostname,
-    told: json ? json(inputOf(node, cluster, command.choices, now)) : valuesOf(node),
-    errors: failuresOf(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
+    told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
+    errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));
-  return { text: jsonText({ nodes: all }), exitCode: exitCodeOf(nodes) };
+  return { text: jsonText({ nodes: all }), exitCode: getExitCode(nodes) };
 }

@@ -1,6 +1,6 @@
 import { talosRoles } from '../../domain/roles.ts';
 import { defineCommand } from '../command.ts';
-import { oneOf, rejectExtraArguments, usage } from '../usage.ts';
+import { parseOptionChoice, rejectExtraArguments, usage } from '../usage.ts';
 
 export const talosconfig = defineCommand({
   name: 'talosconfig',
@@ -23,7 +23,7 @@ export const talosconfig = defineCommand({
   read({ from, roles }, words) {
     rejectExtraArguments('talosconfig', words, '; set the secrets file with --from FILE');
     if (from === '') throw usage('--from needs a non-empty path');
-    const named = roles?.split(',').flatMap((role) => oneOf('roles', role.trim(), talosRoles) ?? []);
+    const named = roles?.split(',').flatMap((role) => parseOptionChoice('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };
   },
   run: async (program, request, shutdown) => (await import('./run.ts')).runTalosconfig(program, request, shutdown),

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { nodesOf } from '../usage.ts';
+import { parseNodeArguments } from '../usage.ts';
 
 export interface TimelineRequest {
   /** These are node names or addresses. An empty list means all nodes. */
@@ -18,6 +18,6 @@ export const timeline = defineCommand({
   options: {
     since: { type: 'string', value: 'TIME', help: 'only events since 2d, 12h, 04:20 or 2026-11-23' },
   },
-  read: (values, words): TimelineRequest => ({ nodes: nodesOf(words), since: values.since ?? null }),
+  read: (values, words): TimelineRequest => ({ nodes: parseNodeArguments(words), since: values.since ?? null }),
   run: async (program, request, shutdown) => (await import('./run.ts')).runTimeline(program, request, shutdown),
 });

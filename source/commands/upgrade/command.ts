@@ -2,7 +2,7 @@ import type { Order } from '../../domain/preflight/plan.ts';
 import type { WantedUpgrade } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { listOf, needsCursor, needsTerminal, usage } from '../usage.ts';
+import { needsCursor, needsTerminal, splitCommaLists, usage } from '../usage.ts';
 
 const orders: readonly Order[] = ['controlplanes-first', 'workers-first'];
 
@@ -28,7 +28,7 @@ const options = {
   },
 } as const;
 
-function orderOf(text: string | undefined): Order | null {
+function parseOrderOption(text: string | undefined): Order | null {
   if (text === undefined) return null;
   const known = orders.find((order) => order === text);
   if (known) return known;
@@ -51,10 +51,10 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   return {
     to: values.to ?? null,
     image: values.image ?? null,
-    nodes: listOf(values.nodes) ?? [],
-    leaveOut: listOf(values['leave-out']) ?? [],
+    nodes: splitCommaLists(values.nodes) ?? [],
+    leaveOut: splitCommaLists(values['leave-out']) ?? [],
     canary: values.canary ?? null,
-    order: orderOf(values.order),
+    order: parseOrderOption(values.order),
     dryRun,
     plain,
   };

@@ -3,7 +3,7 @@ import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { getPlannedCommandWords, shownCommand } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';
-import { exitCodeOf, type Heading, type PlanOutcome } from './plan-text.ts';
+import { getDryRunExitCode, type Heading, type PlanOutcome } from './plan-text.ts';
 
 function findingObject({ address, ...finding }: Finding) {
   const { status, reason, remedy, canOverride, key = null } = finding;
@@ -75,5 +75,5 @@ export function planJson(
   more: object = {},
 ): { text: string; exitCode: number } {
   const object = { ...planObject(outcome, heading, releases), ...more };
-  return { text: `${JSON.stringify(object, null, 2)}\n`, exitCode: exitCodeOf(outcome) };
+  return { text: `${JSON.stringify(object, null, 2)}\n`, exitCode: getDryRunExitCode(outcome) };
 }

@@ -8,7 +8,7 @@ import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
 import { countsText, findingLines, pathLines, planVerdict, upgradePathText } from '../../ui/pages/plan-lines.ts';
-import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
+import { lineToText, statusGlyphs } from '../../ui/text/lines.ts';
 
 export interface PlanOutcome {
   readonly plan: Plan;
@@ -17,7 +17,7 @@ export interface PlanOutcome {
 }
 
 /** A check that timed out also blocks the upgrade. */
-export function exitCodeOf({ plan, isAnswered }: PlanOutcome): number {
+export function getDryRunExitCode({ plan, isAnswered }: PlanOutcome): number {
   if (!isAnswered) return exitCodes.nothingRead;
   const isFine = plan.verdict === 'ready' || plan.verdict === 'nothing to do';
   return isFine ? exitCodes.healthy : exitCodes.notHealthy;
@@ -46,7 +46,7 @@ function imageLines(choice: ImageChoice): readonly string[] {
   ];
 }
 
-function headOf(node: NodePlan, versions: string): string {
+function formatNodeHeading(node: NodePlan, versions: string): string {
   const name = node.name === node.address ? node.name : `${node.name}  ${node.address}`;
   return [name, roleText(node.role), versions, ...(node.place === null ? [] : [node.place])].join('  ');
 }
@@ -54,7 +54,7 @@ function headOf(node: NodePlan, versions: string): string {
 function upgradedLines(node: NodePlan, number: string): readonly string[] {
   const versions = `${node.from ?? '?'} → ${node.to ?? '?'}`;
   return [
-    `  ${number}  ${headOf(node, versions)}`,
+    `  ${number}  ${formatNodeHeading(node, versions)}`,
     ...(node.image ? imageLines(node.image) : []),
     ...(node.meanwhile.length > 0 ? [labelled('while down', node.meanwhile.join('; '))] : []),
   ];
@@ -69,7 +69,7 @@ function nodeLines({ nodes }: Plan): readonly string[] {
     ...(going.length === 0 ? [] : ['Nodes, in this order']),
     ...going.flatMap((node, index) => upgradedLines(node, String(index + 1).padStart(numberWidth))),
     ...(others.length === 0 ? [] : going.length === 0 ? ['Nodes'] : ['', 'Not upgraded']),
-    ...others.map((node) => `  –  ${headOf(node, node.from ?? 'version unknown')}`),
+    ...others.map((node) => `  –  ${formatNodeHeading(node, node.from ?? 'version unknown')}`),
   ];
 }
 
@@ -85,7 +85,11 @@ export interface Heading {
 
 function pathSection({ path, step }: Plan): readonly string[] {
   if (path.steps.length === 0) return [];
-  return [`Path: ${upgradePathText(path, step)}`, ...pathLines(path, columns).map((line) => ` ${textOf(line)}`), ''];
+  return [
+    `Path: ${upgradePathText(path, step)}`,
+    ...pathLines(path, columns).map((line) => ` ${lineToText(line)}`),
+    '',
+  ];
 }
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
@@ -97,7 +101,7 @@ function checkLines({ status, title, summary, findings }: Check, plan: Plan): re
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
     `  ${statusGlyphs[status]} ${title}${isSummaryRepeated ? '' : `: ${summary}`}`,
-    ...findings.flatMap((one) => findingLines(one, nameOf(one), columns).map((line) => `   ${textOf(line)}`)),
+    ...findings.flatMap((one) => findingLines(one, nameOf(one), columns).map((line) => `   ${lineToText(line)}`)),
   ];
 }
 
@@ -158,5 +162,5 @@ export function planText(outcome: PlanOutcome, heading: Heading): { text: string
     ...commandsSection(plan, heading),
     verdictText(outcome),
   ];
-  return { text: `${lines.map(oneLine).join('\n')}\n`, exitCode: exitCodeOf(outcome) };
+  return { text: `${lines.map(oneLine).join('\n')}\n`, exitCode: getDryRunExitCode(outcome) };
 }

@@ -116,7 +116,7 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 
-function headingOf({ transport, faults }: ClusterSetup, state: ClusterState): Heading {
+function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState): Heading {
   return {
     clusterName: lastValue(state.clusterName) ?? state.context,
     identity: transport.identity,
@@ -129,14 +129,14 @@ async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<O
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readPlan(job, engine);
-  const heading = headingOf(job.setup, engine.store.getState());
+  const heading = getClusterInfo(job.setup, engine.store.getState());
   if (isJson) return planJson(outcome, heading, job.releases, outcome.json);
   const { text, exitCode } = planText(outcome, heading);
   return { text: outcome.lines ? [...outcome.lines, '', text].join('\n') : text, exitCode };
 }
 
 /** @throws AppError `configuration` if the target is unclear */
-async function jobOf(upgrade: WantedUpgrade, setup: ClusterSetup): Promise<Job> {
+async function createDryRunContext(upgrade: WantedUpgrade, setup: ClusterSetup): Promise<Job> {
   const configured = setup.settings.upgrade;
   const { table: releases, list } = openReleases(setup);
   const refreshed = list?.refresh().then((outcome) => outcome === null || warn(outcome));
@@ -166,6 +166,6 @@ export async function runUpgrade(
 ): Promise<void> {
   checkTyped(upgrade);
   await withCluster(program, shutdown, async (found) =>
-    planned({ ...(await jobOf(upgrade, found)), adjust }, program.json, shutdown),
+    planned({ ...(await createDryRunContext(upgrade, found)), adjust }, program.json, shutdown),
   );
 }

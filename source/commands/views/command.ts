@@ -2,7 +2,7 @@ import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, Values } from '../command.ts';
 import type { SnapshotWanted } from '../recovery/snapshot.ts';
-import { nodesOf, usage } from '../usage.ts';
+import { parseNodeArguments, usage } from '../usage.ts';
 
 export interface ReportWanted {
   /** These are node names or addresses. An empty list means all nodes. */
@@ -30,7 +30,7 @@ function reportCommand(
     group: 'cluster',
     words: '[NODE…]',
     options: {},
-    read: (_values, words): ReportWanted => ({ nodes: nodesOf(words) }),
+    read: (_values, words): ReportWanted => ({ nodes: parseNodeArguments(words) }),
     ...report,
     run: async (program, wanted, shutdown) =>
       (await import('./run.ts')).runView(report.name, program, wanted as ReportWanted, shutdown),
@@ -44,7 +44,7 @@ export const doctor = reportCommand({
   summary: 'diagnose problems and suggest fixes',
   options: doctorOptions,
   read: (values, words): ReportWanted => ({
-    nodes: nodesOf(words),
+    nodes: parseNodeArguments(words),
     ...((values as Values<typeof doctorOptions>).checks && { listsChecks: true }),
   }),
   details:
@@ -90,7 +90,7 @@ const restoreOptions = {
 
 const etcdOptions = { ...snapshotOptions, ...restoreOptions } as const;
 
-function keepOf(text: string | undefined): number | null {
+function parseKeepOption(text: string | undefined): number | null {
   if (text === undefined) return null;
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
   throw usage(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
@@ -135,7 +135,7 @@ export function readEtcd(words: readonly string[], values: Values<typeof etcdOpt
     if (!path) throw usage('etcd snapshot needs a path to write to');
     if (more.length > 0) throw usage('etcd snapshot takes one path');
     recipients.forEach(checkRecipient);
-    return { snapshot: { path, keep: keepOf(keep), recipients } };
+    return { snapshot: { path, keep: parseKeepOption(keep), recipients } };
   }
   if (part === 'restore') {
     if (!path || more.length > 0) throw usage('etcd restore needs one snapshot');

@@ -50,7 +50,7 @@ const listLines = ({ rows }: ReportSection): readonly string[] =>
     ...[cells.join('  ').trimEnd(), ...detailLines(details?.() ?? [])].map((line) => '  '.repeat(depth) + line),
   ]);
 
-function linesOf(section: ReportSection): readonly string[] {
+function formatSection(section: ReportSection): readonly string[] {
   const { rows, none = '', footnotes = [] } = section;
   if (rows.length === 0 && none !== '') return [none];
   if (section.isList) return listLines(section);
@@ -68,7 +68,7 @@ export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part
   const isAlone = part !== undefined && sections.every((section) => section.isAlone);
   const blocks = [
     isAlone ? [] : report.head(input).map(sanitizeLine),
-    ...sections.map(linesOf),
+    ...sections.map(formatSection),
     report.foot?.(input).map(sanitizeLine) ?? [],
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n');

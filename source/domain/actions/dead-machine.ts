@@ -1,6 +1,6 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import type { MemberView } from '../etcd-members.ts';
-import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
 /*
@@ -15,8 +15,8 @@ interface SilentMachine {
 }
 
 /** Only the node's listed address is used, because its other discovered addresses may belong to another machine. */
-export const silentMachineOf = (node: NodeRecord | null, member: MemberView | null): SilentMachine => ({
-  names: [...(node ? [kubernetesNameOf(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
+export const getMachineIdentifiers = (node: NodeRecord | null, member: MemberView | null): SilentMachine => ({
+  names: [...(node ? [getKubernetesName(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
   hosts: [...(node ? [node.address] : []), ...(member?.peerHosts ?? [])],
 });
 
@@ -31,15 +31,15 @@ interface NodeObjectFacts {
  * name.
  * @param nodes - all known machines
  */
-export function nodeObjectsOf<T extends NodeObjectFacts>(
+export function findMachineNodeObjects<T extends NodeObjectFacts>(
   { names, hosts }: SilentMachine,
   objects: readonly T[],
   nodes: readonly NodeRecord[],
 ): readonly T[] {
-  const taken = nodes.filter(({ contact }) => contact.state === 'answering').map(kubernetesNameOf);
+  const taken = nodes.filter(({ contact }) => contact.state === 'answering').map(getKubernetesName);
   const free = objects.filter(({ name }) => !taken.includes(name));
   const byName = free.filter(({ name }) => names.some((one) => one.toLowerCase() === name));
-  const byAddress = free.filter(({ addresses = [] }) => hosts.some((one) => addresses.includes(hostOf(one))));
+  const byAddress = free.filter(({ addresses = [] }) => hosts.some((one) => addresses.includes(toCanonicalHost(one))));
   return [...new Set([...byName, ...byAddress])];
 }
 

@@ -1,6 +1,6 @@
 import { bytesText } from '../bytes.ts';
 import { durationText } from '../duration.ts';
-import { hasServiceFailed, lastEventOf } from '../health.ts';
+import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import type { Service } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
@@ -121,7 +121,7 @@ function running(service: Service, verb: ServiceVerb, observation: StepEvaluatio
   const { id, state, health } = service;
   const { forLog = logHint() } = observation;
   const isOld = isOlder(service, observation);
-  if (hasServiceFailed(service) && !isOld) return never(`${id} failed: ${lastEventOf(service)}; ${forLog}`);
+  if (hasServiceFailed(service) && !isOld) return never(`${id} failed: ${formatLastEvent(service)}; ${forLog}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
     return notYet(`${id} has not changed yet: ${eventText(service)}`);
   }
@@ -200,7 +200,7 @@ function judgeGone({ now: { answers, service } }: StepEvaluationContext): Judgem
   return answers && service?.state === 'Running' ? notYet('etcd is still running') : so('etcd has stopped');
 }
 
-export function serviceTargetOf(request: ActionRequest, step: ActionStep): ServiceTarget | null {
+export function findServiceTarget(request: ActionRequest, step: ActionStep): ServiceTarget | null {
   if (request.kind === 'wipe etcd' || request.kind === 'restore etcd') {
     return { address: request.address, service: 'etcd' };
   }
@@ -216,7 +216,7 @@ export function serviceTargetOf(request: ActionRequest, step: ActionStep): Servi
 export function judge(request: ActionRequest, step: ActionStep, observation: StepEvaluationContext): Judgement {
   switch (request.kind) {
     case 'service': {
-      const service = serviceTargetOf(request, step)?.service ?? '';
+      const service = findServiceTarget(request, step)?.service ?? '';
       return judgeService(service, request.verb, observation);
     }
     case 'defragment':

@@ -8,17 +8,17 @@ import type {
   CommandEnd,
 } from './types.ts';
 
-type Of<Type extends ActionEvent['type']> = Extract<ActionEvent, { readonly type: Type }>;
+type ActionEventOfType<Type extends ActionEvent['type']> = Extract<ActionEvent, { readonly type: Type }>;
 
 const untouched: ActionProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
 
 const stay = (state: ActionState): ActionAdvance => ({ state, effects: [] });
 
-const ownOf = ({ progress, at }: ActionState): ActionProgress => progress[at] ?? untouched;
+const getCurrentProgress = ({ progress, at }: ActionState): ActionProgress => progress[at] ?? untouched;
 
 /** True while a command may be running or its result is being checked. This phase cannot be cancelled. */
 export function isActionInProgress(state: ActionState): boolean {
-  const { state: own } = ownOf(state);
+  const { state: own } = getCurrentProgress(state);
   return own === 'working' || own === 'watching';
 }
 
@@ -52,7 +52,7 @@ const phases: Readonly<Record<ActionEvent['type'], readonly Phase[] | null>> = {
 function isExpected(state: ActionState, event: ActionEvent): boolean {
   if ('ticket' in event && event.ticket !== state.ticket) return false;
   if (state.isOver && !isActionInProgress(state)) return false;
-  return phases[event.type]?.includes(ownOf(state).state) ?? true;
+  return phases[event.type]?.includes(getCurrentProgress(state).state) ?? true;
 }
 
 /** Returns the next state and its effects. `now` is in ms since the epoch. */
@@ -96,7 +96,7 @@ function toCheck(state: ActionState): ActionAdvance {
 
 const toNext = (state: ActionState): ActionAdvance => toCheck({ ...state, at: state.at + 1 });
 
-function checked(state: ActionState, { step }: Of<'checked'>): ActionAdvance {
+function checked(state: ActionState, { step }: ActionEventOfType<'checked'>): ActionAdvance {
   const planned = state.plan.steps[state.at];
   // Planning returned a different step than requested, so do not run it.
   if (planned?.key !== step.key) return stay(failed(state, ['the action has changed since you confirmed it']));
@@ -119,7 +119,7 @@ function failed(state: ActionState, reasons: readonly string[], endedAt: number 
   return withOwn(next, { state: 'failed', words: reasons.join('; '), endedAt });
 }
 
-function confirmed(state: ActionState, { typed }: Of<'confirmed'>, now: number): ActionAdvance {
+function confirmed(state: ActionState, { typed }: ActionEventOfType<'confirmed'>, now: number): ActionAdvance {
   const step = state.plan.steps[state.at];
   if (!step || step.word === '' || typed !== step.word) return stay(state);
   const ticket = state.ticket + 1;
@@ -128,7 +128,7 @@ function confirmed(state: ActionState, { typed }: Of<'confirmed'>, now: number):
 }
 
 function ended(state: ActionState, end: CommandEnd, now: number): ActionAdvance {
-  const [step, { startedAt }] = [state.plan.steps[state.at], ownOf(state)];
+  const [step, { startedAt }] = [state.plan.steps[state.at], getCurrentProgress(state)];
   if (!step) return stay(state);
   if (end.kind === 'refused') return stay(withOwn(failed(state, [end.words], now), { refusal: end.refusal }));
   const ticket = state.ticket + 1;
@@ -138,18 +138,18 @@ function ended(state: ActionState, end: CommandEnd, now: number): ActionAdvance 
   return { state: next, effects: [{ type: 'watch', ticket, step, lost, startedAt: startedAt ?? now }] };
 }
 
-function watched(state: ActionState, { isSo, words }: Of<'watched'>, now: number): ActionAdvance {
+function watched(state: ActionState, { isSo, words }: ActionEventOfType<'watched'>, now: number): ActionAdvance {
   if (!isSo) return stay(failed(state, [words], now));
   return toNext(withOwn(state, { state: 'done', words, endedAt: now }));
 }
 
 function handleProgressText(state: ActionState, words: string): ActionAdvance {
-  return stay(ownOf(state).words === words ? state : withOwn(state, { words }));
+  return stay(getCurrentProgress(state).words === words ? state : withOwn(state, { words }));
 }
 
 /** A step that was tried keeps its result. */
 function skipped(state: ActionState, now: number): ActionAdvance {
-  const { words, startedAt } = ownOf(state);
+  const { words, startedAt } = getCurrentProgress(state);
   return toNext(withOwn(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }));
 }
 

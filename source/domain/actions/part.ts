@@ -7,7 +7,7 @@ import { memberOn } from '../node-facts.ts';
 import { endpointFor } from '../preflight/endpoint.ts';
 import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
@@ -105,7 +105,7 @@ export function conditionsText(members: readonly MemberCondition[]): string {
 
 /** Returns text such as "2 of 3 members, can lose 0". */
 export function quorumText(healthy: number, voters: number): string {
-  const { held, tolerates } = quorumOf(voters, healthy);
+  const { held, tolerates } = computeQuorum(voters, healthy);
   return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 

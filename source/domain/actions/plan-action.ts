@@ -1,4 +1,4 @@
-import { identityOf, type Machine } from '../machine.ts';
+import { getNodeIdentity, type Machine } from '../machine.ts';
 import { nodeName } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { nodeAt } from './part.ts';
@@ -13,7 +13,7 @@ function distinct(targets: readonly ServiceTarget[]): readonly ServiceTarget[] {
   return [...new Map(targets.map((target) => [`${target.service} ${target.address}`, target])).values()];
 }
 
-function titleOf(request: ActionRequest): string {
+function getActionTitle(request: ActionRequest): string {
   switch (request.kind) {
     case 'service': {
       const names = [...new Set(request.targets.map(({ service }) => service))];
@@ -41,7 +41,7 @@ function titleOf(request: ActionRequest): string {
   }
 }
 
-function stepsOf(request: ActionRequest, input: PlanInput): readonly ActionStep[] {
+function planActionSteps(request: ActionRequest, input: PlanInput): readonly ActionStep[] {
   switch (request.kind) {
     case 'service':
       return distinct(request.targets).map((target) => planService(input, target, request.verb));
@@ -68,13 +68,13 @@ function stepsOf(request: ActionRequest, input: PlanInput): readonly ActionStep[
   }
 }
 
-function machineOf({ command }: ActionStep, input: PlanInput): Machine | null {
+function getTargetMachine({ command }: ActionStep, input: PlanInput): Machine | null {
   const node = command && nodeAt(input, command.node);
-  return node && { name: nodeName(node), identity: identityOf(node) };
+  return node && { name: nodeName(node), identity: getNodeIdentity(node) };
 }
 
 /** Plans a request for the current cluster state: permissions, blockers and the exact commands. */
 export function planAction(request: ActionRequest, input: PlanInput): ActionPlan {
-  const steps = stepsOf(request, input).map((step) => ({ ...step, machine: machineOf(step, input) }));
-  return { request, title: titleOf(request), steps };
+  const steps = planActionSteps(request, input).map((step) => ({ ...step, machine: getTargetMachine(step, input) }));
+  return { request, title: getActionTitle(request), steps };
 }

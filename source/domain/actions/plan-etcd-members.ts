@@ -1,11 +1,11 @@
 import { timeSince } from '../age.ts';
-import { type MemberCondition, memberIdOf } from '../etcd.ts';
+import { findEtcdMemberId, type MemberCondition } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { kubernetesName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 import { stillChecking } from './dead-machine.ts';
 import {
   actionStep,
@@ -103,7 +103,7 @@ function isWithoutEtcd({ facts }: NodeRecord): boolean {
 
 /** The remaining members need a quorum. So do the current ones, because they vote on the removal. */
 function findQuorumBlockers({ voters, healthyVoters }: KnownEtcd, member: MemberCondition): readonly string[] {
-  const now = quorumOf(voters.length, healthyVoters);
+  const now = computeQuorum(voters.length, healthyVoters);
   if (!now.held) {
     return [
       `etcd has no quorum (${healthyVoters} of ${voters.length} healthy, ${now.needed} needed), so it cannot remove a member; bring members back, or recover from a snapshot`,
@@ -113,7 +113,7 @@ function findQuorumBlockers({ voters, healthyVoters }: KnownEtcd, member: Member
   const rest = voters.filter(({ id }) => id !== member.id);
   if (rest.length === 0) return [`${member.name} is the only voting member; without it, etcd would be lost`];
   const healthy = rest.filter((one) => one.healthy);
-  if (quorumOf(rest.length, healthy.length).held) return [];
+  if (computeQuorum(rest.length, healthy.length).held) return [];
   const ill = rest.filter((one) => !one.healthy);
   return [
     `without it, etcd would have ${quorumText(healthy.length, rest.length)}: ${conditionsText(ill)}; get them healthy first`,
@@ -130,7 +130,7 @@ function findLiveMemberBlockers(member: MemberCondition, node: NodeRecord | null
     return failures < triesUntilUnhealthy ? [stillChecking(name)] : [];
   }
   // Two machines may have used the same address.
-  const own = memberIdOf(node, null);
+  const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
   return isWithoutEtcd(node) ? [] : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
 }
@@ -153,7 +153,7 @@ function shortSilence(node: NodeRecord | null, now: number): readonly string[] {
 function warnings(member: MemberCondition, node: NodeRecord | null, rest: KnownEtcd): readonly string[] {
   const isUp = node?.contact.state === 'answering';
   const voters = rest.voters.filter(({ id }) => id !== member.id);
-  const { tolerates } = quorumOf(voters.length, voters.filter(({ healthy }) => healthy).length);
+  const { tolerates } = computeQuorum(voters.length, voters.filter(({ healthy }) => healthy).length);
   return [
     ...(isUp
       ? [

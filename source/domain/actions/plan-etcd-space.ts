@@ -4,7 +4,7 @@ import { isOfNoMember } from '../etcd-members.ts';
 import { alarmPlace, unnamedCorruption } from '../etcd-words.ts';
 import { lastValue } from '../loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../node.ts';
-import { leaderAddressOf, memberOn } from '../node-facts.ts';
+import { findLeaderAddress, memberOn } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   actionStep,
@@ -25,7 +25,7 @@ import type { ActionStep } from './types.ts';
 const wellUsed = 0.9;
 
 /** Returns the size of the database and of its used part in bytes, or null if they are unknown. */
-function roomOf(status: EtcdStatus | null): { readonly db: number; readonly inUse: number } | null {
+function getDatabaseUsage(status: EtcdStatus | null): { readonly db: number; readonly inUse: number } | null {
   const [db, inUse] = [status?.dbBytes ?? null, status?.inUseBytes ?? null];
   return db === null || inUse === null || db <= 0 ? null : { db, inUse: Math.min(db, inUse) };
 }
@@ -35,7 +35,7 @@ function isWellUsed({ db, inUse }: { readonly db: number; readonly inUse: number
 }
 
 function describeSpaceToFree(status: EtcdStatus | null): string {
-  const use = roomOf(status);
+  const use = getDatabaseUsage(status);
   if (use === null) return 'The size of its database is unknown, and so is the space this would free.';
   const { db, inUse } = use;
   const share = Math.round((inUse / db) * 100);
@@ -45,8 +45,8 @@ function describeSpaceToFree(status: EtcdStatus | null): string {
 function warningsFor(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {
   const known = knownEtcd(input);
   const voters = 'reason' in known ? 0 : known.voters.length;
-  const use = roomOf(status);
-  const isLeader = leaderAddressOf(input.nodes, input.etcd) === node.address;
+  const use = getDatabaseUsage(status);
+  const isLeader = findLeaderAddress(input.nodes, input.etcd) === node.address;
   return [
     ...(voters === 1 ? ['it is the only member, so etcd and Kubernetes stop until it is done'] : []),
     ...(voters === 2 ? ['etcd has two members, so it stops until this is done'] : []),
@@ -102,7 +102,7 @@ function planOne(input: PlanInput, address: string): ActionStep {
 
 /** Plans one step per member in the given order. The leader goes last, as each leader change costs an election. */
 export function planDefragment(input: PlanInput, addresses: readonly string[]): readonly ActionStep[] {
-  const leader = leaderAddressOf(input.nodes, input.etcd);
+  const leader = findLeaderAddress(input.nodes, input.etcd);
   const each = [...new Set(addresses)];
   const ordered = [...each.filter((one) => one !== leader), ...each.filter((one) => one === leader)];
   return ordered.map((address) => planOne(input, address));
@@ -115,7 +115,7 @@ const nameOfMember = ({ members }: EtcdSummary, id: string): string =>
 function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
   const name = nameOfMember(input.etcd, memberId);
   const node = input.nodes.find((one) => memberOn(one, input.etcd) === memberId);
-  const use = node ? roomOf(lastValue(node.facts.etcdStatus)) : null;
+  const use = node ? getDatabaseUsage(lastValue(node.facts.etcdStatus)) : null;
   if (input.etcd.members?.some(({ id, learner }) => id === memberId && learner)) {
     return `${name} is a learner and cannot be defragmented; if the alarm comes back, reset its node so that it joins again`;
   }

@@ -1,12 +1,12 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { kubectlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
-import { hostnameOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { getHostname, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { heldEvictions, slowPodFindings } from '../preflight/evictions.ts';
 import { kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
-import { storageFindingsOf, uncheckedFindings } from '../preflight/storage.ts';
+import { checkStorageSystems, uncheckedFindings } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
 import { counted } from '../words.ts';
@@ -104,12 +104,17 @@ function describeDrainEffects(name: string, report: KubernetesReport | null): re
   ];
 }
 
-function warningsOf(report: KubernetesReport, name: string, address: string, timeout: number): readonly string[] {
+function listDrainWarnings(
+  report: KubernetesReport,
+  name: string,
+  address: string,
+  timeout: number,
+): readonly string[] {
   const isAway = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
   // Storage findings only warn, as a drain is reversible and may be the fix: some policies move replicas away.
   const ofData = [
-    ...storageFindingsOf(report, [node], false),
+    ...checkStorageSystems(report, [node], false),
     ...uncheckedFindings(report, false),
     ...virtualMachineFindings(report, node, false),
     ...unreadMachineFindings(report),
@@ -144,14 +149,14 @@ export function planDrain(input: PlanInput, address: string): ActionStep {
     instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
     does: describeDrainEffects(name, report),
     blocked: forbidden(input, 'drain'),
-    warnings: report ? warningsOf(report, name, address, input.choices.drainTimeout) : [],
+    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout) : [],
     word: name,
   });
 }
 
-function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
+function findMachineForNodeObject({ nodes }: PlanInput, name: string): NodeRecord | null {
   const called = nodes.filter(
-    (node) => (lastValue(node.facts.kubernetes)?.name ?? hostnameOf(node) ?? node.address) === name,
+    (node) => (lastValue(node.facts.kubernetes)?.name ?? getHostname(node) ?? node.address) === name,
   );
   // If two machines share a name, the live one owns the Node object.
   return called.find(({ contact }) => contact.state === 'answering') ?? called[0] ?? null;
@@ -175,13 +180,13 @@ function findLiveMachineBlockers(name: string, machine: NodeRecord | null): read
 
 /** Discovery usually drops a machine when it is reset, and an unreachable machine after half an hour. */
 function isListed(machine: NodeRecord | null, { memberAddresses }: PlanInput): boolean {
-  const own = machine ? [hostOf(machine.address), ...machine.announced.addresses] : [];
-  return memberAddresses.flat().some((address) => own.includes(hostOf(address)));
+  const own = machine ? [toCanonicalHost(machine.address), ...machine.announced.addresses] : [];
+  return memberAddresses.flat().some((address) => own.includes(toCanonicalHost(address)));
 }
 
 /** Plans the equivalent of `kubectl delete node` for a machine that is gone. */
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
-  const machine = machineOf(input, name);
+  const machine = findMachineForNodeObject(input, name);
   const member = (input.etcd.members ?? []).find((one) => one.name === name);
   return actionStep({
     key: `delete node ${name}`,

@@ -1,5 +1,12 @@
 import { restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
-import { corruptionOf, hasOnePlane, isEtcdAlive, isEtcdEmpty, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
+import {
+  getCorruptionScope,
+  groupControlPlanes,
+  hasOnePlane,
+  isEtcdAlive,
+  isEtcdEmpty,
+  isWellWithoutStatus,
+} from '../etcd-members.ts';
 import { isContainer, nodeName, nodeNames } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
@@ -7,13 +14,16 @@ import type { ActionRequest, ActionStep } from './types.ts';
 
 /* Plans the steps that restore etcd after it has permanently lost its quorum. */
 
-type Of<Kind extends ActionRequest['kind']> = Extract<ActionRequest, { readonly kind: Kind }>;
+type ActionRequestOfKind<Kind extends ActionRequest['kind']> = Extract<ActionRequest, { readonly kind: Kind }>;
 
 const findLiveEtcdBlockers = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
 /** Plans wiping one control plane's etcd data, with which it would refuse the restore or form a second cluster. */
-export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: Of<'wipe etcd'>): ActionStep {
+export function planWipeEtcd(
+  input: PlanInput,
+  { address, isApart, isCorrupt }: ActionRequestOfKind<'wipe etcd'>,
+): ActionStep {
   const key = `wipe etcd ${address}`;
   const node = nodeAt(input, address);
   if (node === null) return unknownNode(key, 'etcd on', address);
@@ -37,19 +47,22 @@ export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: 
       ...inContainer,
       ...isEmpty,
       ...well,
-      ...(isCorrupt && corruptionOf(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
+      ...(isCorrupt && getCorruptionScope(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
     ],
     word: name,
   });
 }
 
 /** Plans starting etcd from a snapshot on exactly one control plane. */
-export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'restore etcd'>): ActionStep {
+export function planRestoreEtcd(
+  input: PlanInput,
+  { address, ...snapshot }: ActionRequestOfKind<'restore etcd'>,
+): ActionStep {
   const key = `restore etcd ${address}`;
   const node = nodeAt(input, address);
   if (node === null) return unknownNode(key, 'etcd on', address);
   const name = nodeName(node);
-  const { responding, silent } = planesOf(input.nodes);
+  const { responding, silent } = groupControlPlanes(input.nodes);
   const others = responding.filter((one) => !isEtcdEmpty(one));
   return actionStep({
     key,

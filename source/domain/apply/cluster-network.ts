@@ -12,7 +12,7 @@ const handedOut = {
 } as const;
 
 /** Reads the field from the new or the old configuration format, and falls back to the Talos default. */
-function valuesOf(documents: Documents, field: string): readonly unknown[] {
+function getNetworkFieldValues(documents: Documents, field: string): readonly unknown[] {
   const places = [
     valueAt(documents, 'KubeNetworkConfig', field),
     valueAt(documents, 'v1alpha1', 'cluster', 'network', field),
@@ -27,8 +27,8 @@ function valuesOf(documents: Documents, field: string): readonly unknown[] {
  */
 export function clusterNetworkNotes(before: Documents, after: Documents): readonly string[] {
   return Object.entries(handedOut).flatMap(([field, left]) => {
-    const staying = valuesOf(after, field);
-    const isKept = valuesOf(before, field).every((value) => staying.includes(value));
+    const staying = getNetworkFieldValues(after, field);
+    const isKept = getNetworkFieldValues(before, field).every((value) => staying.includes(value));
     return isKept ? [] : [`${left}, so networking may break, also after the trial`];
   });
 }

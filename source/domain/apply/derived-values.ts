@@ -43,10 +43,11 @@ const cut = (text: string): string =>
   text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength)}… ${checksum(text)}`;
 
 /** Labels a list entry by its identifying field, or else by its index. */
-const labelOf = (entry: Fields, index: number): string => String(entry.name ?? entry.key ?? entry.mountPath ?? index);
+const getListEntryLabel = (entry: Fields, index: number): string =>
+  String(entry.name ?? entry.key ?? entry.mountPath ?? index);
 
 /** Turns `--name=value` in an argument list into a separate path and value. */
-function argumentOf(path: string, entry: unknown): [string, string] {
+function splitFlagArgument(path: string, entry: unknown): [string, string] {
   const [, name, value] = /^(--?[\w.-]+)=(.*)$/s.exec(String(entry)) ?? [];
   return name === undefined ? [path, String(entry)] : [`${path} ${name}`, value ?? ''];
 }
@@ -57,8 +58,8 @@ function valuesIn(value: unknown, path: string, skips: RegExp | undefined): read
   if (Array.isArray(value)) {
     return value.flatMap((entry, index) =>
       typeof entry === 'object'
-        ? valuesIn(entry, `${path}[${isFields(entry) ? labelOf(entry, index) : index}]`, skips)
-        : [argumentOf(path, entry)],
+        ? valuesIn(entry, `${path}[${isFields(entry) ? getListEntryLabel(entry, index) : index}]`, skips)
+        : [splitFlagArgument(path, entry)],
     );
   }
   if (!isFields(value)) return [[path, String(value)]];
@@ -74,13 +75,16 @@ const withLists = (values: Values): Values =>
   [...Map.groupBy(values, ([place]) => place)].map(([place, own]) => [place, own.map(([, text]) => text).join(', ')]);
 
 /** The type may include its group, e.g. "nodelabelspecs.k8s.talos.dev". */
-const valuesOf = (type: string, { spec }: PrintedResource): Values =>
+const flattenResource = (type: string, { spec }: PrintedResource): Values =>
   withLists(valuesIn(spec, '', skipped[type.split('.', 1)[0] ?? '']));
 
 /** Like `flattenResource`, but replaces each value that contains a secret with the result of `mask`. */
 export function valuesWithout(type: string, resource: PrintedResource, standIn: (secret: string) => string): Values {
-  const shown = new Map(valuesOf(type, withoutSecrets(resource)));
-  return valuesOf(type, resource).map(([place, text]) => [place, shown.get(place) === text ? text : standIn(text)]);
+  const shown = new Map(flattenResource(type, withoutSecrets(resource)));
+  return flattenResource(type, resource).map(([place, text]) => [
+    place,
+    shown.get(place) === text ? text : standIn(text),
+  ]);
 }
 
 /** Each Kubernetes object is reduced to one opaque value, because it may contain anything. */
@@ -101,7 +105,7 @@ function isOfPods(type: string, { id, spec }: PrintedResource): boolean {
 }
 
 /** Talos restarts a control plane pod by incrementing an annotation, e.g. for a new audit policy. */
-function inputsOf({ spec }: PrintedResource): Values {
+function getPodInputsChecksum({ spec }: PrintedResource): Values {
   const { annotations } = isFields(spec) && isFields(spec.metadata) ? spec.metadata : {};
   const counters = Object.entries(isFields(annotations) ? annotations : {}).filter(([name]) =>
     skippedEverywhere.test(name),
@@ -111,8 +115,8 @@ function inputsOf({ spec }: PrintedResource): Values {
 
 function shownValues(type: string, resource: PrintedResource): Values {
   if (type === 'manifests') return objectsIn(resource.spec);
-  const inputs = type === 'staticpods' ? inputsOf(resource) : [];
-  return [...valuesOf(type, withoutSecrets(resource)), ...inputs].map(([place, text]) => [
+  const inputs = type === 'staticpods' ? getPodInputsChecksum(resource) : [];
+  return [...flattenResource(type, withoutSecrets(resource)), ...inputs].map(([place, text]) => [
     place,
     // The version only shows that something was written, so it is formatted like a checksum.
     place === 'specVersion' ? `#${text}` : text,

@@ -1,5 +1,5 @@
 import type { Difference } from '../drift/difference.ts';
-import { placesOf, talosMinor } from '../drift/meaning.ts';
+import { listChangedFields, talosMinor } from '../drift/meaning.ts';
 import type { Role } from '../node.ts';
 import type { NodeChange } from './change.ts';
 
@@ -66,7 +66,7 @@ function moduleType(talosVersion: string | null): string {
  * @param talosVersion - the node's version, or null if it is unknown
  */
 export function derivedTypes(differences: readonly Difference[], talosVersion: string | null): readonly string[] {
-  const places = differences.flatMap(placesOf);
+  const places = differences.flatMap(listChangedFields);
   const matches = shownBy.filter(([pattern]) => places.some((place) => pattern.test(place)));
   const types = new Set(matches.flatMap(([, names]) => names.split(' ')));
   return [...types].map((type) => (type === 'kernelmodules' ? moduleType(talosVersion) : type));
@@ -77,7 +77,7 @@ export type ChangedPods = readonly ('control plane' | 'own')[];
 
 /** Returns the static pods that a trial of the change may restart. */
 export function podsChangedBy({ differences, withMoves, method }: NodeChange, role: Role | null): ChangedPods {
-  const places = method === 'trial' ? (withMoves ?? differences).flatMap(placesOf) : [];
+  const places = method === 'trial' ? (withMoves ?? differences).flatMap(listChangedFields) : [];
   const shows = (wanted: string): boolean =>
     shownBy.some(([pattern, types]) => types === wanted && places.some((place) => pattern.test(place)));
   return [
@@ -118,9 +118,9 @@ const titles: Readonly<Record<string, string>> = {
 /** These field names are not shown, because each is the only field of its resource. */
 const onlyField = /^(current|specVersion|state|value)?$/;
 
-const resourceOf = (key: string): string => key.slice(0, key.indexOf(': '));
+const getResourceKey = (key: string): string => key.slice(0, key.indexOf(': '));
 
-function subjectOf(key: string): string {
+function formatChangeSubject(key: string): string {
   const [, type = '', id = '', field = ''] = /^(\S+) (.*?)(?:: (.*))?$/s.exec(key) ?? [];
   const name = id.replace(/^(proc\.)?sys\./, '');
   const isNamed = onlyField.test(field) || field.toLowerCase() === id.toLowerCase();
@@ -135,7 +135,7 @@ const valueAt = (derived: Derived, other: Derived, key: string): string | undefi
 const checksum = /(?:^|(?<=… ))#[\da-f]+$/;
 
 function changeText(key: string, was = '', is = ''): string {
-  const subject = subjectOf(key);
+  const subject = formatChangeSubject(key);
   if (checksum.test(was) && checksum.test(is)) return `${subject}: changed`;
   const [before, after] = [was, is].map((text) => text.replace(checksum, '').trimEnd());
   if (was === '' && after === '') return `${subject}: new`;
@@ -153,12 +153,13 @@ export function derivedChanges(before: readonly [Derived, Derived], now: Derived
     .filter((key) => older.get(key) === last.get(key) && !/^kernelparamstatuses .*: default$/.test(key))
     .map((key) => ({ key, was: valueAt(last, now, key), is: valueAt(now, last, key) }))
     .filter(({ was = '', is = '' }) => was !== is);
-  const [known, present] = [last, now].map((derived) => new Set([...derived.keys()].map(resourceOf)));
-  return [...Map.groupBy(changes, ({ key }) => resourceOf(key))].flatMap(([resource, matches]) => {
-    if (matches.length > 1 && !known?.has(resource)) return [`${subjectOf(resource)}: new`];
-    if (matches.length > 1 && !present?.has(resource)) return [`${subjectOf(resource)}: removed`];
+  const [known, present] = [last, now].map((derived) => new Set([...derived.keys()].map(getResourceKey)));
+  return [...Map.groupBy(changes, ({ key }) => getResourceKey(key))].flatMap(([resource, matches]) => {
+    if (matches.length > 1 && !known?.has(resource)) return [`${formatChangeSubject(resource)}: new`];
+    if (matches.length > 1 && !present?.has(resource)) return [`${formatChangeSubject(resource)}: removed`];
     const shown = matches.filter(({ key }) => !key.endsWith(`: ${podInputs}`));
-    if (shown.length === 0) return [`${subjectOf(resource)}: restarts with new configuration files or secrets`];
+    if (shown.length === 0)
+      return [`${formatChangeSubject(resource)}: restarts with new configuration files or secrets`];
     return shown.map(({ key, was, is }) => changeText(key, was, is));
   });
 }

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
-import { behindOf, effectOf, versionIn } from '../drift/meaning.ts';
+import { findOlderSide, getEffectTiming, versionIn } from '../drift/meaning.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
 import { isVersion } from '../minors.ts';
@@ -58,7 +58,7 @@ const abbreviateSchematicId = (value: unknown): string => String(value).replace(
 export const isOfUpgrade = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] !== 'Kubernetes';
 
 /** Returns true if the folder's version is older than the node's, so applying it would be a downgrade. */
-const isBehind = (difference: Difference): boolean => behindOf(difference) === 'folder';
+const isBehind = (difference: Difference): boolean => findOlderSide(difference) === 'folder';
 
 /** Returns the image with another tag, or null if the image is pinned by digest. */
 function withTag(image: string | null, tag: string): string | null {
@@ -97,7 +97,7 @@ function isKubernetesVersion(difference: Difference): boolean {
     kind.startsWith('Kube') ||
     (top === 'machine' && component === 'kubelet') ||
     (top === 'cluster' && component !== 'coreDNS');
-  return isComponent && path.at(-1) === 'image' && behindOf(difference) !== null;
+  return isComponent && path.at(-1) === 'image' && findOlderSide(difference) !== null;
 }
 
 function explainUnchangedVersion(difference: Difference): string {
@@ -128,8 +128,8 @@ export function selectDifferences(differences: readonly Difference[], withKubern
 }
 
 /** `talosVersion` is the node's version, or null if it is unknown. */
-export function methodOf(differences: readonly Difference[], talosVersion: string | null): Method {
-  const effects = new Set(differences.map((difference) => effectOf(difference, talosVersion)));
+export function chooseApplyMethod(differences: readonly Difference[], talosVersion: string | null): Method {
+  const effects = new Set(differences.map((difference) => getEffectTiming(difference, talosVersion)));
   if (effects.has('reboot')) return 'staged';
   return effects.has('at once') ? 'trial' : 'written';
 }

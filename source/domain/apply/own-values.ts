@@ -1,7 +1,7 @@
 import type { ConfigurationDocument, Deletion } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { entryName, isReplacedWhole, pairEntries } from '../drift/layers.ts';
-import { isSameValue, type PublicKeyOf } from '../drift/open-values.ts';
+import { isSameValue, type PublicKeyGetter } from '../drift/open-values.ts';
 import { type Fields, isFields } from '../fields.ts';
 
 type Documents = readonly ConfigurationDocument[];
@@ -18,7 +18,7 @@ function thingName(entry: unknown): string | null {
   return name === null || /^(address|ip) /.test(name) ? null : name;
 }
 
-const isOf = (one: Pick<Deletion, 'kind' | 'name'>, { kind, name }: ConfigurationDocument): boolean =>
+const isSameDocument = (one: Pick<Deletion, 'kind' | 'name'>, { kind, name }: ConfigurationDocument): boolean =>
   one.kind === kind && one.name === name;
 
 function fieldsIn(fields: Fields, key: string): Fields {
@@ -41,14 +41,14 @@ function withoutDeleted(
   document: ConfigurationDocument,
   deletions: readonly Deletion[],
 ): readonly ConfigurationDocument[] {
-  const own = deletions.filter((one) => isOf(one, document));
+  const own = deletions.filter((one) => isSameDocument(one, document));
   if (own.some(({ path }) => path.length === 0)) return [];
   const value = own.reduce<unknown>((rest, { path }) => without(rest, path), document.value);
   return [{ ...document, value: value as Fields }];
 }
 
 /** Looks for a static host name in both the new and the old configuration form. */
-const nameOf = (documents: Documents): unknown =>
+const getStaticHostname = (documents: Documents): unknown =>
   valueAt(documents, 'HostnameConfig', 'hostname') ?? valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname');
 
 /**
@@ -57,7 +57,7 @@ const nameOf = (documents: Documents): unknown =>
  */
 export function withOwnName(folder: Documents, node: Documents): Documents {
   const isAuto = valueAt(folder, 'HostnameConfig', 'auto') === 'stable';
-  if (!isAuto || !nameOf(node) || nameOf(folder)) return folder;
+  if (!isAuto || !getStaticHostname(node) || getStaticHostname(folder)) return folder;
   const own = node.find(({ kind }) => kind === 'HostnameConfig');
   const hostname = valueAt(node, 'v1alpha1', 'machine', 'network', 'hostname');
   return folder.flatMap((document) => {
@@ -99,8 +99,8 @@ export function withOwnAt(
 ): Documents {
   const all = [...documents];
   for (const { kind, name, path } of places) {
-    const own = node.find((one) => isOf({ kind, name }, one));
-    const index = all.findIndex((one) => isOf({ kind, name }, one));
+    const own = node.find((one) => isSameDocument({ kind, name }, one));
+    const index = all.findIndex((one) => isSameDocument({ kind, name }, one));
     const at = index === -1 ? all.length : index;
     const there = all[at]?.value ?? {};
     const value = own && valueAt([own], kind, ...path);
@@ -129,7 +129,7 @@ export function withOwnValues(
   folder: Documents,
   node: Documents,
   deletions: readonly Deletion[],
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
 ): Documents {
   function isSame(one: unknown, other: unknown): boolean {
     if (Array.isArray(one) && Array.isArray(other))
@@ -188,10 +188,10 @@ export function withOwnValues(
   }
 
   const rest = node.flatMap((document) => withoutDeleted(document, deletions));
-  const added = rest.filter((one) => !folder.some((other) => isOf(one, other)));
+  const added = rest.filter((one) => !folder.some((other) => isSameDocument(one, other)));
   return [
     ...folder.map((document) => {
-      const own = rest.find((one) => isOf(one, document));
+      const own = rest.find((one) => isSameDocument(one, document));
       return { ...document, value: merged(document.value, own?.value, [document.kind]) as Fields };
     }),
     ...added,

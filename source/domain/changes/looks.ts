@@ -1,7 +1,7 @@
 import type { EtcdSummary } from '../etcd.ts';
 import { etcdAssessment } from '../health/cluster.ts';
 import type { Assessment, Health } from '../health.ts';
-import { gravityOf, nodeAssessment } from '../health.ts';
+import { getHealthSeverity, nodeAssessment } from '../health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { listed } from '../words.ts';
@@ -41,7 +41,7 @@ function buildObservation(
     health,
     healthKey,
     key: [healthKey, about.version, about.isCordoned].join('; '),
-    gravity: gravityOf(health),
+    gravity: getHealthSeverity(health),
     reasons: reasons.map(({ text }) => text),
     short: reasons[0]?.short ?? null,
   };

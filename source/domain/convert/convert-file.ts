@@ -46,21 +46,23 @@ export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] 
   });
 }
 
-const keyOf = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): string => `${kind} ${name ?? ''}`.trimEnd();
+const getDocumentKey = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): string =>
+  `${kind} ${name ?? ''}`.trimEnd();
 
 /** Returns a message for each duplicate document, and for each new field that the file already sets. */
 function takenFields(documents: readonly NewDocument[], { documents: there }: FolderFile): readonly string[] {
   return documents.flatMap((one) => {
-    const same = there.find((other) => keyOf(other) === keyOf(one));
-    const twice = documents.filter((other) => keyOf(other) === keyOf(one)).length > 1;
-    if (twice) return [`there would be two documents ${keyOf(one)}`];
+    const same = there.find((other) => getDocumentKey(other) === getDocumentKey(one));
+    const twice = documents.filter((other) => getDocumentKey(other) === getDocumentKey(one)).length > 1;
+    if (twice) return [`there would be two documents ${getDocumentKey(one)}`];
     return Object.entries(one.content)
       .filter(([field, value]) => value !== undefined && same?.value[field] !== undefined)
-      .map(([field]) => `${keyOf(one)} has ${field} already: merge them by hand`);
+      .map(([field]) => `${getDocumentKey(one)} has ${field} already: merge them by hand`);
   });
 }
 
-const mainOf = ({ documents }: FolderFile): Fields => documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
+const getMainDocument = ({ documents }: FolderFile): Fields =>
+  documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
 
 function endpointIn({ documents }: FolderFile): string | null {
   const endpoint =
@@ -70,7 +72,7 @@ function endpointIn({ documents }: FolderFile): string | null {
 }
 
 function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Attempt | null {
-  const main = mainOf(file);
+  const main = getMainDocument(file);
   const old = openOldForm(main);
   const kept = subsystem.keeps?.(old, context) ?? [];
   const places = placesIn(main, subsystem).filter((place) => !kept.includes(place));
@@ -89,17 +91,20 @@ function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Atte
 }
 
 /** Lists the document kinds that replace a subsystem in the new form. */
-const kindsOf = ({ takes }: Subsystem): readonly string[] =>
+const listSubsystemKinds = ({ takes }: Subsystem): readonly string[] =>
   Object.keys(excludedBy).filter((kind) =>
     excludedBy[kind]?.some((place) => takes.some((own) => place === own || isInside(place, own))),
   );
 
 const isIn = (file: FolderFile, subsystem: Subsystem): boolean =>
-  placesIn(mainOf(file), subsystem).length > 0 || file.documents.some(({ kind }) => kindsOf(subsystem).includes(kind));
+  placesIn(getMainDocument(file), subsystem).length > 0 ||
+  file.documents.some(({ kind }) => listSubsystemKinds(subsystem).includes(kind));
 
 const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
   values: (place) =>
-    files.map((file) => valueIn(mainOf(file), fieldPath(place))).filter((one) => one !== undefined && one !== null),
+    files
+      .map((file) => valueIn(getMainDocument(file), fieldPath(place)))
+      .filter((one) => one !== undefined && one !== null),
   has: (kind, name) =>
     files.some(({ documents }) =>
       documents.some((one) => one.kind === kind && (name === undefined || one.name === name)),

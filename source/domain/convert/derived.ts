@@ -105,7 +105,7 @@ function withNamedRoutes(derived: DerivedValues): DerivedValues {
 }
 
 /** Lists the values that differ, except those that every reboot or every conversion changes. */
-export function changesOf(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
+export function diffDerivedValues(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
   const [before, after] = [withNamedRoutes(first), withNamedRoutes(last)];
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   // Values that were saved by earlier versions do not include the operators.

@@ -156,7 +156,7 @@ const bridgeFor = (bridge: OldSection) => ({
 const linkKinds = { bond: 'BondConfig', bridge: 'BridgeConfig', dummy: 'DummyLinkConfig' } as const;
 
 /** A patch may add to a bond or bridge of an earlier file, and then needs a document of the same kind. */
-function kindOf(old: OldForm, link: OldSection, name: string, earlier: OtherFiles): string {
+function getLinkDocumentKind(old: OldForm, link: OldSection, name: string, earlier: OtherFiles): string {
   const before = earlier
     .values(interfaces)
     .flat()
@@ -178,7 +178,7 @@ function interfaceFor(old: OldForm, link: OldSection, earlier: OtherFiles): read
   const name = String(link.read('interface') || (alias?.name ?? ''));
   if (link.read('ignore') === true)
     old.refuse(`${formatFieldPath(link.path)}.ignore has no equivalent in the new form`);
-  const kind = kindOf(old, link, name, earlier);
+  const kind = getLinkDocumentKind(old, link, name, earlier);
   if (alias && (kind !== 'LinkConfig' || link.in('vlans').entries().length > 0)) {
     old.refuse(
       `${formatFieldPath(link.path)} would get different interface names: use interface instead of deviceSelector`,

@@ -104,7 +104,7 @@ const ofKubelet: Subsystem = {
   },
 };
 
-function cniOf(old: OldForm, context: Context): readonly NewDocument[] {
+function convertCni(old: OldForm, context: Context): readonly NewDocument[] {
   const { role, isFirst, earlier } = context;
   const cni = old.at('cluster.network.cni');
   const before = earlier.values('cluster.network.cni.name').findLast(Boolean) ?? 'flannel';
@@ -140,7 +140,7 @@ const ofClusterNetwork: Subsystem = {
         dnsDomain: given(found.take('dnsDomain')),
         ...Object.fromEntries(subnets),
       }),
-      ...cniOf(old, context),
+      ...convertCni(old, context),
     ];
   },
 };

@@ -52,14 +52,14 @@ export interface OldForm {
   left(places: readonly string[], others: readonly string[]): readonly string[];
 }
 
-const keyOf = (path: FieldPath): string => JSON.stringify(path);
+const toPathKey = (path: FieldPath): string => JSON.stringify(path);
 
-const childOf = (value: unknown, step: string | number): unknown =>
+const getChild = (value: unknown, step: string | number): unknown =>
   typeof value === 'object' && value !== null ? (value as Readonly<Record<string | number, unknown>>)[step] : undefined;
 
 export const fieldPath = (place: string): FieldPath => place.split('.');
 
-export const valueIn = (main: Fields, path: FieldPath): unknown => path.reduce<unknown>(childOf, main);
+export const valueIn = (main: Fields, path: FieldPath): unknown => path.reduce<unknown>(getChild, main);
 
 /** Returns a text such as "machine.files[0].path". */
 export const formatFieldPath = (path: FieldPath): string =>
@@ -83,8 +83,8 @@ export function openOldForm(main: Fields): OldForm {
   function sectionAt(path: FieldPath): OldSection {
     const sectionValue = valueIn(main, path);
     const read = (name: string | number): unknown => {
-      taken.add(keyOf([...path, name]));
-      return childOf(sectionValue, name) ?? undefined;
+      taken.add(toPathKey([...path, name]));
+      return getChild(sectionValue, name) ?? undefined;
     };
     return {
       path,
@@ -101,7 +101,7 @@ export function openOldForm(main: Fields): OldForm {
           ? sectionValue.map((_, index) => sectionAt([...path, index]))
           : Object.keys(isFields(sectionValue) ? sectionValue : {}).map((name) => sectionAt([...path, name])),
       whole() {
-        taken.add(keyOf(path));
+        taken.add(toPathKey(path));
         return sectionValue === undefined || sectionValue === null ? undefined : new Moved(path, sectionValue);
       },
     };
@@ -109,7 +109,7 @@ export function openOldForm(main: Fields): OldForm {
 
   function leftAt(path: FieldPath, others: readonly string[], isTop = false): readonly string[] {
     const value = valueIn(main, path);
-    if (taken.has(keyOf(path)) || others.includes(formatFieldPath(path)) || isEmpty(value)) return [];
+    if (taken.has(toPathKey(path)) || others.includes(formatFieldPath(path)) || isEmpty(value)) return [];
     if (typeof value !== 'object' || value === null) return [formatFieldPath(path)];
     const steps = Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value);
     const below = steps.map((step) => leftAt([...path, step], others));
@@ -120,7 +120,7 @@ export function openOldForm(main: Fields): OldForm {
   function deletesAt(path: FieldPath): boolean {
     const value = valueIn(main, path);
     if (typeof value !== 'object' || value === null) return false;
-    if ('$patch' in value && !taken.has(keyOf([...path, '$patch']))) return true;
+    if ('$patch' in value && !taken.has(toPathKey([...path, '$patch']))) return true;
     const steps = Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value);
     return steps.some((step) => deletesAt([...path, step]));
   }

@@ -1,9 +1,9 @@
-import { isFrom, minorOf } from '../minors.ts';
+import { getMinorVersion, isFrom } from '../minors.ts';
 import { unknownDocuments } from '../preflight/documents.ts';
 import { type Attempt, attemptsFor, type FolderFile } from './convert-file.ts';
 import { type Doubt, isInDoubt, isWithin, subsystemsIn } from './doubts.ts';
 import { type Content, Moved } from './old-form.ts';
-import { companionsOf, excludedBy, neededBy } from './rules.ts';
+import { excludedBy, neededBy, requiredKindsByKind } from './rules.ts';
 import type { ConvertedRole, NewDocument } from './subsystem.ts';
 
 export interface ConvertedMachine {
@@ -75,7 +75,7 @@ function findUncertaintyBlocker(one: Attempt, files: readonly PlannedFile[]): Ca
 }
 
 /** Returns null if the machines have different roles or a role is unknown. */
-function roleOf(users: readonly ConvertedMachine[]): ConvertedRole | null {
+function getCommonRole(users: readonly ConvertedMachine[]): ConvertedRole | null {
   const roles = new Set(users.map(({ role }) => role));
   return roles.size === 1 ? ([...roles][0] ?? null) : null;
 }
@@ -94,11 +94,11 @@ function findMachineBlocker({ subsystem, documents }: Attempt, users: readonly C
   for (const { name, version } of users) {
     const [kind] = unknownDocuments(kinds, version);
     const isOld = subsystem.since !== undefined && isFrom(subsystem.since, version) === false;
-    const talos = `${name} runs Talos ${minorOf(version ?? '') ?? version}`;
+    const talos = `${name} runs Talos ${getMinorVersion(version ?? '') ?? version}`;
     if (kind !== undefined) return `${talos}, which does not know ${kind}`;
     if (isOld) return `${talos}, and this needs ${subsystem.since}`;
   }
-  const role = roleOf(users);
+  const role = getCommonRole(users);
   if (!subsystem.isForControlPlanes || role === 'controlplane') return null;
   return role === 'worker'
     ? 'it has no effect on workers'
@@ -154,7 +154,7 @@ function findMissingValueBlocker(
 ): Cause | null {
   const made = its.filter((one) => !stays(one)).flatMap((one) => one.documents);
   for (const { kind } of documents) {
-    const alone = companionsOf[kind]?.find(
+    const alone = requiredKindsByKind[kind]?.find(
       (other) => ![...made, ...all.flatMap((one) => one.documents)].some((one) => one.kind === other),
     );
     if (alone !== undefined) return { file: file.file, reason: `${kind} needs ${alone}: write that by hand first` };
@@ -211,7 +211,7 @@ export function planConversion(
     const earlier = files.filter((one) => before.includes(one.file));
     const after = users.flatMap((machine) => machine.files.slice(machine.files.indexOf(file.file) + 1));
     const later = files.filter((one) => after.includes(one.file));
-    const known = { role: roleOf(users), bootsWithUki: allBootWithUki(users) };
+    const known = { role: getCommonRole(users), bootsWithUki: allBootWithUki(users) };
     return attemptsFor(file, known, earlier, later).map((one) => {
       const own = (reason: string | null | undefined): Cause | null => (reason ? { file: file.file, reason } : null);
       const cause =

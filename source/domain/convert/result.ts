@@ -1,7 +1,7 @@
 import { compareConfigurations } from '../drift/compare.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
 import { withLayers } from '../drift/layers.ts';
-import type { PublicKeyOf } from '../drift/open-values.ts';
+import type { PublicKeyGetter } from '../drift/open-values.ts';
 import { type Fields, isFields } from '../fields.ts';
 import { type Content, fieldPath, Moved, valueIn } from './old-form.ts';
 import { type ConvertedMachine, type FilePlan, type Move, planConversion } from './plan.ts';
@@ -12,15 +12,15 @@ type Documents = readonly ConfigurationDocument[];
 
 const isMain = ({ kind }: ConfigurationDocument): boolean => kind === 'v1alpha1';
 
-function plainOf(content: Content): unknown {
+function toPlainValue(content: Content): unknown {
   if (content instanceof Moved) return content.value;
-  if (Array.isArray(content)) return content.map(plainOf);
-  return isFields(content) ? valuesOf(content as NewDocument['content']) : content;
+  if (Array.isArray(content)) return content.map(toPlainValue);
+  return isFields(content) ? toPlainFields(content as NewDocument['content']) : content;
 }
 
-const valuesOf = (fields: NewDocument['content']): Fields =>
+const toPlainFields = (fields: NewDocument['content']): Fields =>
   Object.fromEntries(
-    Object.entries(fields).flatMap(([name, one]) => (one === undefined ? [] : [[name, plainOf(one)]])),
+    Object.entries(fields).flatMap(([name, one]) => (one === undefined ? [] : [[name, toPlainValue(one)]])),
   );
 
 /** Removes the field at this path, and any sections that become empty as a result. */
@@ -39,7 +39,7 @@ export function converted(documents: Documents, { moves }: Pick<FilePlan, 'moves
   for (const { kind, name, content } of moves.flatMap((move) => move.documents)) {
     const at = result.findIndex((one) => one.kind === kind && one.name === name);
     const head = { apiVersion: 'v1alpha1', kind, ...(name !== null && { name }) };
-    const value = { ...(result[at]?.value ?? head), ...valuesOf(content) };
+    const value = { ...(result[at]?.value ?? head), ...toPlainFields(content) };
     result.splice(at === -1 ? result.length : at, 1, { kind, name, value });
   }
   return result.filter((one) => !isMain(one) || Object.keys(one.value).length > 0);
@@ -80,7 +80,7 @@ export function prove(
   before: readonly Documents[],
   after: readonly Documents[],
   plans: readonly FilePlan[],
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
 ): Proof {
   const only = [...new Set(plans.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))];
   const file = machine.name;
@@ -92,12 +92,12 @@ export function prove(
   const expected = plan ? converted(whole.documents, plan) : whole.documents;
   const differences = compareConfigurations(result, expected, publicKeyOf);
   const moves = [...plans, ...(plan ? [plan] : [])].flatMap((one) => one.moves);
-  const isOf = (move: Move, { kind, path }: Difference): boolean =>
+  const isCausedBy = (move: Move, { kind, path }: Difference): boolean =>
     kind === 'v1alpha1'
       ? move.places.some((place) => place.startsWith(path.filter((step) => typeof step === 'string').join('.')))
       : move.documents.some((one) => one.kind === kind);
   const wrong = differences.flatMap((one) =>
-    moves.filter((move) => isOf(move, one)).map(({ subsystem }) => [subsystem, placeText(one)]),
+    moves.filter((move) => isCausedBy(move, one)).map(({ subsystem }) => [subsystem, placeText(one)]),
   );
   return { ...proof, differences, wrong: Object.fromEntries(wrong) };
 }
@@ -132,7 +132,7 @@ export function planLike(
  * Converts a node's configuration to the folder's form, so that equal settings compare equal, and lists the new
  * document kinds. Returns null if the forms already match.
  */
-export function inFormOf(
+export function convertToFolderForm(
   folder: Documents,
   node: Documents,
   machine: Omit<ConvertedMachine, 'files' | 'version'>,

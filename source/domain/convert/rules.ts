@@ -73,6 +73,6 @@ export const neededBy: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Talos does not check for these documents, but without them the API server fails to start or denies everything. */
-export const companionsOf: Readonly<Record<string, readonly string[]>> = {
+export const requiredKindsByKind: Readonly<Record<string, readonly string[]>> = {
   KubeAPIServerConfig: ['KubeAuthenticationConfig', 'KubeAuthorizerConfig'],
 };

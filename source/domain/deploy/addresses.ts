@@ -13,7 +13,7 @@ const isFour = (text: string): boolean =>
   isAddress(text) && !text.includes(':') && octets(text).every((octet) => octet < 256);
 
 /** Parses "192.168.1.21-23" or "192.168.1.21-192.168.1.23". Returns null if the word is not a range. */
-function rangeOf(word: string): Read | null {
+function parseAddressRange(word: string): Read | null {
   const [from = '', to, ...more] = word.split('-');
   if (to === undefined || more.length > 0 || !isFour(from)) return null;
   const start = octets(from);
@@ -33,7 +33,7 @@ export function readTypedAddresses(text: string): Read {
   for (const word of text.split(/[\s,]+/).filter(Boolean)) {
     const read = isOneAddress(word)
       ? { addresses: [word] }
-      : (rangeOf(word) ?? {
+      : (parseAddressRange(word) ?? {
           problem: `${word} is not an address; use e.g. 192.168.1.21 or 192.168.1.21-23`,
         });
     if ('problem' in read) return read;

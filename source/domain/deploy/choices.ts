@@ -1,5 +1,5 @@
-import { minorOf } from '../minors.ts';
-import { isWithdrawn, latestStable, type ReleaseTable, releaseOf } from '../releases.ts';
+import { getMinorVersion } from '../minors.ts';
+import { findRelease, isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { defaultExtensions } from './extensions.ts';
 import {
@@ -97,15 +97,15 @@ function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable):
   const booted = bootedVersion(machines);
   if (booted === null)
     return releases.releases.flatMap(({ minor }) => latestStable(releases, minor) ?? []).at(-1) ?? '';
-  const patch = latestStable(releases, minorOf(booted) ?? '');
+  const patch = latestStable(releases, getMinorVersion(booted) ?? '');
   return patch !== null && (compareVersions(patch, booted) > 0 || isWithdrawn(releases, booted)) ? patch : booted;
 }
 
 export const defaultKubernetes = (talos: string, releases: ReleaseTable): string =>
-  releaseOf(releases, talos)?.kubernetes ?? '';
+  findRelease(releases, talos)?.kubernetes ?? '';
 
 /** One control plane is better than two, because either of two would stop the cluster by failing. */
-const controlPlanesOf = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
+const getControlPlaneCount = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
 
 function machineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
   return {
@@ -120,9 +120,9 @@ function machineDefaults(machine: BareMachine, role: MachineRole, hostname: stri
 
 /** @param count - the number of machines that become control planes */
 function machinesWith(machines: readonly BareMachine[], count: number, names: KnownNames): readonly MachineChoices[] {
-  const placeOf = (index: number): readonly [string, number] =>
+  const getNameParts = (index: number): readonly [string, number] =>
     index < count ? [prefixes.controlplane, index + 1] : [prefixes.worker, index + 1 - count];
-  const hostnames = proposeHostnames(machines, placeOf, names);
+  const hostnames = proposeHostnames(machines, getNameParts, names);
   return machines.map((machine, index) =>
     machineDefaults(machine, index < count ? 'controlplane' : 'worker', hostnames[index] ?? ''),
   );
@@ -158,7 +158,7 @@ export function defaultChoices(
   patches: readonly NamedPatch[] = [],
 ): DeployChoices {
   if (running) return joining(machines, running, { nodes: running.nodes, patches });
-  const count = controlPlanesOf(machines.length);
+  const count = getControlPlaneCount(machines.length);
   const talos = defaultTalos(machines, releases);
   return {
     cluster: {

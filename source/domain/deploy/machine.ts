@@ -145,7 +145,7 @@ export type DiskMark =
 const isPattern = /[*?[\]{}\\!]/;
 
 /** @param all - all disks of the machine, because cheap disks can share a serial number */
-export function markOf(disk: DiskView, all: readonly DiskView[]): DiskMark {
+export function getDiskIdentifier(disk: DiskView, all: readonly DiskView[]): DiskMark {
   const { serial, wwid, path } = disk;
   const isOwn = (key: 'serial' | 'wwid'): boolean =>
     !isPattern.test(disk[key] ?? '') && all.filter((one) => one[key] === disk[key]).length === 1;
@@ -198,7 +198,7 @@ export function freeName([prefix, first]: readonly [string, number], taken: Read
  */
 export function proposeHostnames(
   machines: readonly BareMachine[],
-  placeOf: (index: number) => readonly [string, number],
+  getNameParts: (index: number) => readonly [string, number],
   { nodes, patches }: KnownNames,
 ): readonly string[] {
   const free = patches.filter(({ name }) => !nodes.includes(name));
@@ -212,5 +212,5 @@ export function proposeHostnames(
     taken.add(name);
     return name;
   };
-  return own.map((name, index) => name ?? numbered(placeOf(index)));
+  return own.map((name, index) => name ?? numbered(getNameParts(index)));
 }

@@ -27,7 +27,7 @@ const lateAfterMs = 15 * 60_000;
  * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not
  * @param stage - the machine stage read with the talosconfig, or null if unknown
  */
-export function situationOf(
+export function getMachineDeployState(
   withTalosconfig: WithTalosconfig,
   without: WithoutCredentials,
   configuredFor: number | null,

@@ -1,7 +1,7 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minors.ts';
 import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices, type PatchDocument } from './choices.ts';
-import { type BareMachine, type DiskMark, markOf, ownAddress } from './machine.ts';
+import { type BareMachine, type DiskMark, getDiskIdentifier, ownAddress } from './machine.ts';
 
 /**
  * Returns the minor version that determines the configuration format, whichever version runs now. The `contract` comes
@@ -33,7 +33,7 @@ interface Installation {
 
 function installation(machine: BareMachine, { disk: id }: MachineChoices, image: string): Installation {
   const disk = machine.disks.find((one) => one.id === id);
-  const mark: DiskMark = disk ? markOf(disk, machine.disks) : { by: 'path', value: '' };
+  const mark: DiskMark = disk ? getDiskIdentifier(disk, machine.disks) : { by: 'path', value: '' };
   return { mark, path: disk?.path ?? '', image, wipe: Boolean(disk?.volumes?.length) };
 }
 
@@ -67,7 +67,7 @@ interface MachineNetwork {
   readonly virtualAddress: string | null;
 }
 
-function networkOf(choices: DeployChoices, choice: MachineChoices, machine: BareMachine): MachineNetwork {
+function getMachineNetwork(choices: DeployChoices, choice: MachineChoices, machine: BareMachine): MachineNetwork {
   const own = ownAddress(machine);
   const isFixed = choice.network === 'static' && own !== null;
   const { gateway, nameservers } = machine;
@@ -131,7 +131,7 @@ export function machinePatch(
   image: string,
 ): readonly PatchDocument[] {
   const { contract } = choices.cluster;
-  const network = networkOf(choices, choice, machine);
+  const network = getMachineNetwork(choices, choice, machine);
   const install = installation(machine, choice, image);
   if (hasDocuments(contract)) return [installDocument(install), ...networkDocuments(network)];
   const machineFields = { install: installFields(install) };

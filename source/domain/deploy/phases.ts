@@ -16,16 +16,16 @@ export function deployPhases(
   const isInstalling = machines.some(({ situation }) => situation === 'installing');
   const hasEtcd = isAddition || machines.some(({ etcd }) => etcd === 'running' || etcd === 'learner');
   const isStarting = step.kind === 'wait' && step.isEtcdStarting === true;
-  const stateOf = (isDone: boolean, isRunning: boolean): DeployPhase['state'] => {
+  const toState = (isDone: boolean, isRunning: boolean): DeployPhase['state'] => {
     if (isDone) return 'done';
     return isRunning ? 'running' : 'waiting';
   };
   return [
-    { phase: 'install', state: stateOf(isInstalled, isInstalling) },
-    ...(isAddition ? [] : [{ phase: 'bootstrap', state: stateOf(hasEtcd, isStarting) } as const]),
+    { phase: 'install', state: toState(isInstalled, isInstalling) },
+    ...(isAddition ? [] : [{ phase: 'bootstrap', state: toState(hasEtcd, isStarting) } as const]),
     {
       phase: 'join',
-      state: stateOf(step.kind === 'finished', hasEtcd && isInstalled && step.kind === 'wait'),
+      state: toState(step.kind === 'finished', hasEtcd && isInstalled && step.kind === 'wait'),
     },
   ];
 }

@@ -1,6 +1,6 @@
-import { minorDistance, minorOf } from '../minors.ts';
+import { getMinorVersion, minorDistance } from '../minors.ts';
 import { userKey } from '../own-keys.ts';
-import { type ReleaseTable, releaseOf, releases, withdrawal } from '../releases.ts';
+import { findRelease, type ReleaseTable, releases, withdrawal } from '../releases.ts';
 import { isOneAddress } from './addresses.ts';
 import {
   bootedVersion,
@@ -44,8 +44,8 @@ const isHost = (text: string): boolean =>
 
 /** A machine rejects a configuration with a Kubernetes version that its Talos does not support. */
 function supports(talos: string, kubernetes: string, table: ReleaseTable): boolean {
-  const range = releaseOf(table, talos)?.kubernetesRange;
-  const minor = minorOf(kubernetes);
+  const range = findRelease(table, talos)?.kubernetesRange;
+  const minor = getMinorVersion(kubernetes);
   if (!range || minor === null) return true;
   return minorDistance(range.oldest, minor) >= 0 && minorDistance(minor, range.newest) >= 0;
 }
@@ -56,7 +56,7 @@ function joinProblems(
   { machines, table }: Known,
 ): readonly ChoiceProblem[] {
   const booted = bootedVersion(machines);
-  const [from, to] = [minorOf(booted ?? ''), contractMinor(contract)];
+  const [from, to] = [getMinorVersion(booted ?? ''), contractMinor(contract)];
   if (from === null || to === null) return [];
   const needs = (reason: string, minVersion: string): string =>
     `a machine was booted from Talos ${booted}, which does not ${reason}: boot it from Talos ${minVersion} or newer`;
@@ -78,8 +78,8 @@ const version = /^v\d+\.\d+\.\d+(-[\w.]+)?$/;
 
 function versionRules({ talos, kubernetes }: ClusterChoices, { machines, table }: Known): readonly Rule[] {
   const booted = bootedVersion(machines);
-  const isOther = booted !== null && version.test(talos) && minorOf(booted) !== minorOf(talos);
-  const range = releaseOf(table, talos)?.kubernetesRange;
+  const isOther = booted !== null && version.test(talos) && getMinorVersion(booted) !== getMinorVersion(talos);
+  const range = findRelease(table, talos)?.kubernetesRange;
   const withdrawn = withdrawal(table, talos);
   return [
     ['talos', !version.test(talos), 'not a version, e.g. v1.13.13'],
@@ -87,7 +87,7 @@ function versionRules({ talos, kubernetes }: ClusterChoices, { machines, table }
     [
       'talos',
       isOther,
-      `a machine was booted from ${booted}, which may not understand this configuration: install ${minorOf(booted ?? '')} first, then upgrade`,
+      `a machine was booted from ${booted}, which may not understand this configuration: install ${getMinorVersion(booted ?? '')} first, then upgrade`,
     ],
     ['kubernetes', !version.test(kubernetes), 'not a version, e.g. v1.36.3'],
     [
@@ -195,7 +195,7 @@ const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[]
  * @param discovered - a list that includes at least the chosen machines
  * @param running - the cluster that the machines can join
  */
-export function problemsOf(
+export function validateDeployChoices(
   choices: DeployChoices,
   discovered: readonly BareMachine[],
   running: JoinedCluster | null = null,

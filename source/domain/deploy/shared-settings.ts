@@ -135,7 +135,7 @@ function newForm(settings: ClusterSettings): Written {
   };
 }
 
-function virtualAddressOf(documents: readonly ConfigurationDocument[]): string | null {
+function findVirtualAddress(documents: readonly ConfigurationDocument[]): string | null {
   const named = documents.find(({ kind }) => kind === 'Layer2VIPConfig')?.name;
   if (named) return named;
   const links = valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
@@ -152,5 +152,5 @@ function virtualAddressOf(documents: readonly ConfigurationDocument[]): string |
 export function sharedSettings(documents: readonly ConfigurationDocument[], contract: string): SharedSettings {
   const settings = settingsIn(documents);
   const written = hasDocuments(contract) ? newForm(settings) : oldForm(settings);
-  return { ...written, virtualAddress: virtualAddressOf(documents) };
+  return { ...written, virtualAddress: findVirtualAddress(documents) };
 }

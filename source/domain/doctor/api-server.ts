@@ -1,4 +1,4 @@
-import { apiServerProblemOf, describeApiServerProblem } from '../api-server.ts';
+import { describeApiServerProblem, getApiServerProblem } from '../api-server.ts';
 import type { DoctorCheck } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
@@ -7,7 +7,7 @@ export const apiServerKey = 'static-pod:kube-apiserver';
 
 /** Reports an API server problem that the live view has detected. Returns no check if there is none. */
 export function apiServerCheck({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
-  const problem = apiServerProblemOf(node);
+  const problem = getApiServerProblem(node);
   if (problem === null) return [];
   const check = { name: 'API server', command: 'containers -k', fine: null };
   if (problem.kind === 'unread') {

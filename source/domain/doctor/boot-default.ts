@@ -1,8 +1,8 @@
 import { talosctlLine } from '../command-line.ts';
 import type { PastChange } from '../history.ts';
-import { installationsOf, nextBootOf } from '../installations.ts';
+import { inferInstallations, predictNextBoot } from '../installations.ts';
 import { lastValue } from '../loaded.ts';
-import { talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -12,9 +12,9 @@ import type { DiagnosedNode } from './patient.ts';
  * normal with GRUB, an old Talos, or a role that cannot read files.
  */
 export function bootDefaultCheck({ node, getDetail }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck | null {
-  const [loaded, running, at] = [getDetail('defaultVersion'), talosVersionOf(node), bootedAt(node)];
+  const [loaded, running, at] = [getDetail('defaultVersion'), getTalosVersion(node), bootedAt(node)];
   if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
-  const next = nextBootOf(running, loaded.value, installationsOf(own, [], { at, version: running }));
+  const next = predictNextBoot(running, loaded.value, inferInstallations(own, [], { at, version: running }));
   if (next === null || next.state === 'installed') return null;
   const isCertain = next.state === 'did not boot';
   // An upgrade started by someone else looks the same while it drains the node.

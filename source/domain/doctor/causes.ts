@@ -5,13 +5,13 @@ import { canCause } from './plausible.ts';
 /** Findings indexed by name and node. Cluster-wide findings have no node. */
 type Places = ReadonlyMap<string, readonly DoctorFinding[]>;
 
-const placeOf = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
+const toIndexKey = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
 
 /** Lists causes, best first, from the cluster, the finding's node and the nodes that it depends on. */
-function causesOf(effect: DoctorFinding, places: Places): readonly DoctorFinding[] {
+function listPossibleCauses(effect: DoctorFinding, places: Places): readonly DoctorFinding[] {
   const nodes = [...new Set([null, effect.node, ...(effect.concerns ?? [])])];
   return (findingKinds[effect.name].causes ?? [])
-    .flatMap((name) => nodes.flatMap((node) => places.get(placeOf(name, node)) ?? []))
+    .flatMap((name) => nodes.flatMap((node) => places.get(toIndexKey(name, node)) ?? []))
     .filter((one) => one !== effect && canCause(one, effect));
 }
 
@@ -27,7 +27,7 @@ const byName = (a: DoctorFinding, b: DoctorFinding): number =>
   findingNames.indexOf(a.name) - findingNames.indexOf(b.name);
 
 /** Rank 0 is the most urgent. */
-function urgencyOf({ cause, follows }: CauseWithEffects): number {
+function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
   const isBad = ({ gravity, name }: DoctorFinding): boolean =>
     gravity === 'bad' && name !== 'dns' && name !== 'unknown';
   if (isApart(cause)) return 3;
@@ -42,26 +42,26 @@ function urgencyOf({ cause, follows }: CauseWithEffects): number {
 export function traceCauses(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const places = Map.groupBy(
     findings.filter(({ isAlone }) => !isAlone),
-    ({ name, node }) => placeOf(name, node),
+    ({ name, node }) => toIndexKey(name, node),
   );
-  const rootOf = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
-    const [cause] = isQuorum(finding) ? [] : causesOf(finding, places);
+  const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
+    const [cause] = isQuorum(finding) ? [] : listPossibleCauses(finding, places);
     if (cause === undefined) return finding;
-    if (!visited.includes(cause)) return rootOf(cause, [...visited, finding]);
+    if (!visited.includes(cause)) return findRoot(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.
     const circle = [...visited.slice(visited.indexOf(cause)), finding];
     return findings.filter((one) => circle.includes(one)).toSorted(byName)[0] ?? finding;
   };
   const suspects = findings
     .filter(isQuorum)
-    .flatMap((quorum) => causesOf(quorum, places))
+    .flatMap((quorum) => listPossibleCauses(quorum, places))
     .filter(({ gravity }) => gravity === 'bad');
-  const ofQuorum = new Set(suspects.map((one) => rootOf(one)));
-  const rankOf = (problem: CauseWithEffects): number =>
-    isQuorum(problem.cause) ? -1 : ofQuorum.has(problem.cause) ? -2 : urgencyOf(problem);
-  return [...Map.groupBy(findings, (finding) => rootOf(finding))]
+  const ofQuorum = new Set(suspects.map((one) => findRoot(one)));
+  const getRank = (problem: CauseWithEffects): number =>
+    isQuorum(problem.cause) ? -1 : ofQuorum.has(problem.cause) ? -2 : getUrgencyRank(problem);
+  return [...Map.groupBy(findings, (finding) => findRoot(finding))]
     .map(([cause, group]) => ({ cause, follows: group.filter((one) => one !== cause).toSorted(byName) }))
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || byName(a.cause, b.cause) || byGravity(a.cause, b.cause));
+    .toSorted((a, b) => getRank(a) - getRank(b) || byName(a.cause, b.cause) || byGravity(a.cause, b.cause));
 }
 
 /** Checks whether a notice that is not a known cause is still worth quoting under this problem. */

@@ -47,7 +47,7 @@ function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly 
 }
 
 /** A boot that one of our commands caused is part of that change, and is not listed separately. */
-function startOf({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
+function findUnexplainedBoot({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
   const at = bootedAt(node);
   if (at === null) return [];
   const isOurs = changes.some(
@@ -147,7 +147,7 @@ export function changesBefore(
   const theirs = changes.filter(({ node }) => isTheirs(node));
   const reported = diagnosedNodes
     .filter(({ node }) => isTheirs(node.address))
-    .flatMap((diagnosed) => [...startOf(diagnosed, theirs), ...changedElsewhere(diagnosed, theirs)]);
+    .flatMap((diagnosed) => [...findUnexplainedBoot(diagnosed, theirs), ...changedElsewhere(diagnosed, theirs)]);
   const recent = [...ownChanges(theirs), ...reported]
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);

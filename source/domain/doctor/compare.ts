@@ -1,4 +1,4 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isSilent, nodeName } from '../node.ts';
@@ -12,11 +12,12 @@ export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly str
     node.address,
     ...node.announced.addresses,
     ...(lastValue(getDetail('addresses')) ?? []).map(({ address }) => address),
-  ].map(hostOf);
+  ].map(toCanonicalHost);
 
 /** Returns the link that has the address at which we contact the node. */
 const mainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
-  lastValue(getDetail('addresses'))?.find(({ address }) => hostOf(address) === hostOf(node.address))?.link;
+  lastValue(getDetail('addresses'))?.find(({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address))
+    ?.link;
 
 /** The machines whose cluster endpoint differs from the majority. Of two machines, each differs from the other. */
 function otherEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
@@ -103,14 +104,14 @@ const sameNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): readonly Docto
 function sameAddresses(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
   const virtual = diagnosedNodes
     .flatMap(({ getDetail }) => lastValue(getDetail('sharedAddresses')) ?? [])
-    .map(({ address }) => hostOf(address));
-  const contactHosts = new Set(diagnosedNodes.map(({ node }) => hostOf(node.address)));
-  const ownOf = (diagnosed: DiagnosedNode): readonly string[] =>
+    .map(({ address }) => toCanonicalHost(address));
+  const contactHosts = new Set(diagnosedNodes.map(({ node }) => toCanonicalHost(node.address)));
+  const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] =>
     (lastValue(diagnosed.getDetail('addresses')) ?? [])
       .filter(({ link, address }) => link === mainLink(diagnosed) && !/\/(32|128)$/.test(address))
-      .map(({ address }) => hostOf(address))
+      .map(({ address }) => toCanonicalHost(address))
       .filter((host) => contactHosts.has(host) && !virtual.includes(host));
-  return sharing(diagnosedNodes, ownOf).flatMap(({ value, same }) =>
+  return sharing(diagnosedNodes, listOwnHosts).flatMap(({ value, same }) =>
     same.map((diagnosed) =>
       wrongSetting(diagnosed, `address:${value}`, {
         text: `${listed(same.map(({ node }) => nodeName(node)))} have the same address, ${value}`,

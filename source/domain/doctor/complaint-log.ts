@@ -1,11 +1,11 @@
 import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
-import { type Level, levelOf } from '../logs/level.ts';
+import { type Level, parseLogLevel } from '../logs/level.ts';
 import { readHead } from '../logs/line.ts';
 import { isContainer } from '../node.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { quoteOf } from './witness-line.ts';
+import { formatLogQuote } from './witness-line.ts';
 
 /** One entry that Talos itself logged. */
 export interface TalosMessage {
@@ -27,7 +27,7 @@ const ofRuntime = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
 const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
 /** The fields are not parsed as JSON, because the kernel truncates long lines. */
-function fieldsOf(body: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
+function parseMessageFields(body: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
   const controller = /"controller": ?"([\w.]+)/.exec(body)?.[1] ?? null;
   if (controller === null && !body.includes('{"component":')) return { controller, text: body, error: '' };
   const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(body)?.[1] ?? '';
@@ -56,14 +56,18 @@ const messagesIn = oncePerLog((lines: readonly string[]): readonly TalosMessage[
     if (body === undefined && more !== undefined && last && goesOn(last, at)) {
       messages[messages.length - 1] = { ...last, text: `${last.text} ${more.trim()}` };
     } else if (at !== null) {
-      messages.push({ at, level: level ? levelOf(level) : null, ...fieldsOf(body ?? more?.trim() ?? '') });
+      messages.push({
+        at,
+        level: level ? parseLogLevel(level) : null,
+        ...parseMessageFields(body ?? more?.trim() ?? ''),
+      });
     }
   }
   return messages;
 });
 
 /** Merges the messages of all logs that were read, oldest first. An entry may appear more than once. */
-export function talosMessagesOf({
+export function listTalosMessages({
   node,
   getDetail,
 }: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly TalosMessage[] {
@@ -83,7 +87,7 @@ export function talosMessagesOf({
 const aroundPanic = /^controller "[\w.]+" (?=panicked)|\s+goroutine \d+ \[.*/gs;
 
 export const cleanError = (text: string): string =>
-  quoteOf({
+  formatLogQuote({
     message: text.replace(aroundPanic, '').replace(/\d+ errors?(?:\(s\))? occurred:\s*(?:\* )?/g, ''),
     rest: '',
   });
@@ -105,7 +109,7 @@ const maxStreakGapMs = 150_000;
 const stoppedAfterMs = 180_000;
 
 /** Returns the unbroken series at the end of these messages, or null if it has stopped. */
-export function streakOf(messages: readonly TalosMessage[], now: number): Streak | null {
+export function findCurrentStreak(messages: readonly TalosMessage[], now: number): Streak | null {
   const last = messages.at(-1);
   if (!last || now - last.at > stoppedAfterMs) return null;
   let [since, count] = [last.at, 1];

@@ -1,10 +1,10 @@
 import { kubectlLine } from '../command-line.ts';
 import { minuteMs } from '../duration.ts';
-import { hasServiceFailed, signsOf } from '../health.ts';
+import { hasServiceFailed, listSymptoms } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
-import { quoteTalos, type Streak, streakOf, type TalosMessage } from './complaint-log.ts';
+import { findCurrentStreak, quoteTalos, type Streak, type TalosMessage } from './complaint-log.ts';
 import type { NodeFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
@@ -86,11 +86,11 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
 
 function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const { node, now } = diagnosed;
-  const isIll = signsOf(node).length > 0;
+  const isIll = listSymptoms(node).length > 0;
   const minDurationMs = (isFresh(diagnosed) ? 3 : isIll ? 1 : 2) * minuteMs;
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
     const logErrors = all.filter((one) => isControllerError(one) && !isOfApi(one));
-    const streak = streakOf(logErrors, now);
+    const streak = findCurrentStreak(logErrors, now);
     if (streak && streak.count >= minFailures && streak.lastsMs >= minDurationMs) {
       const isWorthIt = !isTolerated(streak.last) || (isWaiting(node) && !isFresh(diagnosed));
       return isWorthIt ? controllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
@@ -107,7 +107,7 @@ function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode
 /** Talos sticks with a time server that responds. After the first response, it always reports the clock as synchronised. */
 function timeFindings(messages: readonly TalosMessage[], { getDetail, now }: DiagnosedNode): readonly NodeFinding[] {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
-  const streak = streakOf(errors, now);
+  const streak = findCurrentStreak(errors, now);
   if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
   if (lastValue(getDetail('timeStatus'))?.synced === false) return [];
   return [
@@ -132,14 +132,14 @@ function apiFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode
   const failed = messages.filter((one) => isControllerError(one) && isOfApi(one));
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (Streak & { host: string })[] => {
-    const streak = streakOf(all, diagnosed.now);
+    const streak = findCurrentStreak(all, diagnosed.now);
     return streak && streak.count >= minFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
   });
   // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =
     lasting.find(({ host }) => !/^(?:$|127\.|localhost)/.test(host)) ??
     lasting.find(({ host }) => host !== '') ??
-    (signsOf(diagnosed.node).length === 0 ? lasting[0] : undefined);
+    (listSymptoms(diagnosed.node).length === 0 ? lasting[0] : undefined);
   if (!best || isFresh(diagnosed)) return [];
   const { host, last, since } = best;
   const quote = quoteTalos(last);

@@ -3,21 +3,21 @@ import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
 import { isContainer, type Service } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
-import { cleanError, quoteTalos, streakOf, type TalosMessage, talosMessagesOf } from './complaint-log.ts';
+import { cleanError, findCurrentStreak, listTalosMessages, quoteTalos, type TalosMessage } from './complaint-log.ts';
 import { controllerFindings, soundsBad } from './complaints-controllers.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding } from './finding.ts';
 import { kernelErrorsBefore } from './kernel.ts';
 import type { DiagnosedNode } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
 type Messages = readonly TalosMessage[];
 
-const placeOf = ({ node }: DiagnosedNode) =>
+const getLogLinkFields = ({ node }: DiagnosedNode) =>
   ({ opens: { log: isContainer(node) ? 'machined' : 'kernel' }, evidenceLogs: [] }) as const;
 
-const servicesOf = ({ node }: DiagnosedNode): readonly Service[] => lastValue(node.facts.services) ?? [];
+const getServices = ({ node }: DiagnosedNode): readonly Service[] => lastValue(node.facts.services) ?? [];
 
-const quotesOf = (message: TalosMessage | undefined) =>
+const messageToEvidence = (message: TalosMessage | undefined) =>
   message ? [{ label: 'Talos log', text: quoteTalos(message) }] : [];
 
 const failedTask = /^task (\w+) \(\d+\/\d+\): failed: (.*)/;
@@ -31,11 +31,11 @@ const newSequence = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)
 /** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
 function taskFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const own = messages.slice(messages.findLastIndex(({ text }) => newSequence.test(text)) + 1);
-  const matchOf = ({ text }: TalosMessage) =>
+  const matchFailure = ({ text }: TalosMessage) =>
     failedTask.exec(text) ?? pausedTask.exec(text) ?? failedInstaller.exec(text) ?? failedSequence.exec(text);
   // One failure cancels the other tasks, and so does a reboot.
-  const failure = own.find((one) => matchOf(one) && !one.text.endsWith('context canceled'));
-  const [, task, error] = (failure && matchOf(failure)) ?? [];
+  const failure = own.find((one) => matchFailure(one) && !one.text.endsWith('context canceled'));
+  const [, task, error] = (failure && matchFailure(failure)) ?? [];
   const isRunning = lastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
   if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hourMs)) return [];
   const isInstaller = /^(?:install|upgrade)/.test(task);
@@ -55,7 +55,7 @@ function taskFindings(messages: Messages, diagnosed: DiagnosedNode): readonly No
         : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
       hasFailed: true,
       ...(isRunning && { isAlone: true }),
-      ...placeOf(diagnosed),
+      ...getLogLinkFields(diagnosed),
       // Since Talos 1.13, the kernel log only has the installer's exit code.
       ...(isInstaller && !output && { evidenceLogs: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
       since: failure.at,
@@ -66,7 +66,7 @@ function taskFindings(messages: Messages, diagnosed: DiagnosedNode): readonly No
 
 /** `talosctl bootstrap` succeeds before the machine has opened the snapshot. */
 function restoreFindings(diagnosed: DiagnosedNode): readonly NodeFinding[] {
-  const etcd = servicesOf(diagnosed).find(({ id, state }) => id === 'etcd' && state === 'Failed');
+  const etcd = getServices(diagnosed).find(({ id, state }) => id === 'etcd' && state === 'Failed');
   const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
   if (!etcd || error === undefined) return [];
   return [
@@ -88,7 +88,7 @@ const imageIn = ({ text }: TalosMessage): string | undefined =>
   (/failed to pull image "([^"]+)"/.exec(text) ?? /^level=.* image=(\S+)/.exec(text))?.[1];
 
 /** A custom kubelet image can have any name, so it is recognised by ruling out etcd and the installer. */
-const isImageOf = (id: string, image: string | undefined): boolean =>
+const isImageOfService = (id: string, image: string | undefined): boolean =>
   image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
 
 const pullAdvice =
@@ -97,18 +97,18 @@ const pullAdvice =
 /** Talos retries a pull for 20 minutes while the service shows `Preparing`. It logs each distinct error once. */
 function pullFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const { node, now } = diagnosed;
-  const preparing = servicesOf(diagnosed).filter(({ state }) => state === 'Preparing');
+  const preparing = getServices(diagnosed).filter(({ state }) => state === 'Preparing');
   return preparing.flatMap(({ id, changedAt }): readonly NodeFinding[] => {
     const since = messages.filter(({ at }) => at > (changedAt ?? now) - minuteMs);
     // etcd only tries to join once it has its image.
     const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
-    const failures = since.slice(pulled + 1).filter((one) => isImageOf(id, imageIn(one)));
+    const failures = since.slice(pulled + 1).filter((one) => isImageOfService(id, imageIn(one)));
     const retried = failures.findLast(({ text }) => !text.startsWith('level='));
     const last = retried ?? failures.at(-1);
     // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
     const downloadMs = now - (bootedAt(node) ?? 0) < freshBoot ? 3 * minuteMs : minuteMs;
     const isStuck = retried !== undefined && now - retried.at > downloadMs;
-    if (!last || !(isStuck || (streakOf(failures, now)?.count ?? 0) >= 3)) return [];
+    if (!last || !(isStuck || (findCurrentStreak(failures, now)?.count ?? 0) >= 3)) return [];
     return [
       {
         name: 'image-pull',
@@ -116,7 +116,7 @@ function pullFindings(messages: Messages, diagnosed: DiagnosedNode): readonly No
         gravity: 'bad',
         text: `${id} cannot start: its image ${cleanError(imageIn(last) ?? '')} cannot be pulled`,
         next: pullAdvice,
-        ...placeOf(diagnosed),
+        ...getLogLinkFields(diagnosed),
         since: changedAt,
         evidence: [{ label: 'Talos log', text: cleanError(last.text.replace(/^level=\w+ msg=/, '')) }],
       },
@@ -146,9 +146,9 @@ function installerFindings(messages: Messages, diagnosed: DiagnosedNode): readon
             isAlone: true,
           }),
       next: pullAdvice,
-      ...placeOf(diagnosed),
+      ...getLogLinkFields(diagnosed),
       since: last.at,
-      evidence: quotesOf(last),
+      evidence: messageToEvidence(last),
     },
   ];
 }
@@ -167,7 +167,7 @@ function retryFindings(messages: Messages, diagnosed: DiagnosedNode): readonly N
   );
   const kinds = Map.groupBy(errors, ({ text }) => kindOfMessage(text));
   return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {
-    const streak = streakOf(all, diagnosed.now);
+    const streak = findCurrentStreak(all, diagnosed.now);
     if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
     return [
       {
@@ -175,10 +175,10 @@ function retryFindings(messages: Messages, diagnosed: DiagnosedNode): readonly N
         key: `retry:${kind}`,
         gravity: 'notice',
         text: `Talos keeps logging an error: ${cleanError(streak.last.text)}`,
-        evidence: streak.last.error === '' ? [] : quotesOf(streak.last),
+        evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
         next: 'No fix is known for this error. The lines around it in the log may say more.',
         isAlone: true,
-        ...placeOf(diagnosed),
+        ...getLogLinkFields(diagnosed),
         since: streak.since,
         ...(streak.last.text === 'error serving dns request' && unanswered),
       },
@@ -188,9 +188,9 @@ function retryFindings(messages: Messages, diagnosed: DiagnosedNode): readonly N
 
 export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
   const { node, getDetail } = diagnosed;
-  const all = talosMessagesOf(diagnosed);
+  const all = listTalosMessages(diagnosed);
   const ofMachined = all.filter(({ controller }) => controller === null);
-  const check = checkOf(node, {
+  const check = buildNodeCheck(node, {
     name: 'Talos log',
     command: isContainer(node) ? 'logs controller-runtime' : 'dmesg',
     loaded: isContainer(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
@@ -210,7 +210,7 @@ export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
 }
 
 /** Returns a predicate for the Talos messages that explain another check's finding, or null. */
-function explainerOf({ name, key, since }: DoctorFinding, now: number) {
+function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
   if (name === 'clock') {
     return ({ at, controller, error }: TalosMessage) =>
       controller === 'time.SyncController' && error !== '' && now - at < hourMs;
@@ -232,8 +232,8 @@ function explainerOf({ name, key, since }: DoctorFinding, now: number) {
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
 export function withTalosLogEvidence(check: DoctorCheck, diagnosed: DiagnosedNode): DoctorCheck {
   const findings = check.findings.map((finding) => {
-    const explains = explainerOf(finding, diagnosed.now);
-    const quotes = explains ? quotesOf(talosMessagesOf(diagnosed).findLast(explains)) : [];
+    const explains = getEvidenceMatcher(finding, diagnosed.now);
+    const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
     return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
   });
   return { ...check, findings };

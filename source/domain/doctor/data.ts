@@ -1,6 +1,6 @@
 import type { Failure } from '../failure.ts';
 import type { PastChange } from '../history.ts';
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent } from '../node.ts';
 import { storageProblem } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
@@ -65,7 +65,7 @@ export function dataChecks(
     error,
     findings,
   });
-  const [systems, error] = [lastValue(storage) ?? [], errorOf(storage)];
+  const [systems, error] = [lastValue(storage) ?? [], getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [checkOfSystem('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
   const concerns = diagnosedNodes

@@ -2,7 +2,7 @@ import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApart, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import { storageProblem } from '../storage/obstacles.ts';
 import type { StorageReading } from '../storage/types.ts';
@@ -19,7 +19,7 @@ import { otherData } from './etcd-data.ts';
 import { bootstrapCheck, memberChecks } from './etcd-member.ts';
 import { slowEtcdCheck } from './etcd-speed.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import { findingsOf, isFailure } from './finding.ts';
+import { collectFindings, isFailure } from './finding.ts';
 import { removedCheck, shutDown, versionCheck } from './history.ts';
 import { kernelChecks } from './kernel.ts';
 import {
@@ -34,7 +34,7 @@ import {
 import { linksCheck } from './links.ts';
 import { logStorms } from './log-storm.ts';
 import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck } from './machine.ts';
-import { isMuted, muteIdOf } from './mute.ts';
+import { getMuteId, isMuted } from './mute.ts';
 import { kubeSpanCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
 import { conditionFindings, lostNodeFindings } from './node-objects.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -125,7 +125,7 @@ function checksOfObjects({
   const away = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
   const stopping = diagnosedNodes.flatMap((diagnosed) => stopsCheck(diagnosed, stops?.get(diagnosed.node.address)));
-  const isStopping = new Set(findingsOf(stopping).map(({ node }) => node));
+  const isStopping = new Set(collectFindings(stopping).map(({ node }) => node));
   const ofNodes = events.filter(({ object }) => object.startsWith('Node/'));
   return [
     withMore(nodeObjectsCheck(machines, diagnosedNodes), [
@@ -148,7 +148,7 @@ function checksOfObjects({
 export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, etcd, warnings, changes, wayBack } = cluster;
   const nodes = diagnosedNodes.map(({ node }) => node);
-  const changesOf = Map.groupBy(changes, ({ node }) => node);
+  const changesByNode = Map.groupBy(changes, ({ node }) => node);
   return [
     examineAccess(cluster, diagnosedNodes),
     examineCertificate(cluster, issuerIn(nodes)),
@@ -159,7 +159,7 @@ export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[
             removedCheck(diagnosed, changes) ??
               contactCheck(diagnosed, { ...shutDown(diagnosed, changes), evidence: getIndirectEvidence(diagnosed) }),
           ]
-        : runAllNodeChecks(diagnosed, nodes, changesOf.get(diagnosed.node.address) ?? []).map((check) =>
+        : runAllNodeChecks(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []).map((check) =>
             withRollbackRemedy(withTalosLogEvidence(check, diagnosed), diagnosed.node, wayBack),
           ),
     ),
@@ -218,26 +218,26 @@ function getDisplayName({ node, object }: DiagnosedNode): string {
 const maxNoticesQuoted = 2;
 
 /** @param notices - the notices to quote under the problems that they may explain */
-function groupsOf(
+function buildFindingGroups(
   problemChains: readonly CauseWithEffects[],
   notices: readonly DoctorFinding[],
   cluster: ExaminedCluster,
 ): readonly FindingGroup[] {
   const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
   const nameOf = (address: string): string => names.get(address) ?? address;
-  const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
+  const listNodeNames = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
-  const followsOf = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
+  const effectsByCause = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
   const about = (same: readonly DoctorFinding[]) => ({
-    nodes: namesOf(same),
+    nodes: listNodeNames(same),
     addresses: same.flatMap(({ node }) => node ?? []),
   });
-  return sameProblems([...followsOf.keys()], nameOf).map((same): FindingGroup => {
+  return sameProblems([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
     const [{ name, key, text }] = same;
     const cause = joined(same, nameOf);
     const { nodes, addresses } = about(same);
-    const follows = same.flatMap((one) => followsOf.get(one) ?? []);
+    const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
     const quotes = notices
       .filter((notice) => same.some((one) => mayExplain(notice, one)))
       .map((one) =>
@@ -280,7 +280,7 @@ function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]
 /** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */
 function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]) {
   const isHidden = (one: DoctorFinding): boolean =>
-    isMuted(one, muted) && (!isProblem(one) || muted.includes(muteIdOf(one)));
+    isMuted(one, muted) && (!isProblem(one) || muted.includes(getMuteId(one)));
   const problemChains = traceCauses(findings.filter((one) => !isHidden(one)));
   const accepted = problemChains.filter(({ cause }) => isMuted(cause, muted));
   const kept = accepted.flatMap(({ follows }) => follows.filter(({ cannotBeMuted }) => cannotBeMuted));
@@ -294,18 +294,20 @@ function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]
 
 /** Lists only the problems, without log evidence and without grouping them across nodes. */
 export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly CauseWithEffects[] =>
-  splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(includesProblem);
+  splitMuted(currentFindings(cluster, collectFindings(checksOfCluster(cluster))).left, muted).open.filter(
+    includesProblem,
+  );
 
 /** Returns the cluster's problems, causes first. See `isMuted` for the format of `muted`. */
 export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(checksOfCluster(cluster), cluster.diagnosedNodes);
-  const all = findingsOf(checks);
+  const all = collectFindings(checks);
   const { starting, left } = currentFindings(cluster, all);
   const { open, counts } = splitMuted(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   return {
-    groups: groupsOf(open.filter(includesProblem), notices, cluster),
-    notices: groupsOf(
+    groups: buildFindingGroups(open.filter(includesProblem), notices, cluster),
+    notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),
       [],
       cluster,
@@ -315,7 +317,7 @@ export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Di
     starting: starting.map(nodeName),
     recovering: all.filter(isRecovering).map(({ text }) => text),
     unreadStorage: (lastValue(cluster.storage) ?? [])
-      .filter((system) => storageProblem(system) !== null || errorOf(cluster.storage) !== null)
+      .filter((system) => storageProblem(system) !== null || getLoadError(cluster.storage) !== null)
       .map(({ title }) => title),
     checks,
   };

@@ -1,10 +1,10 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { hasNoEtcdYet } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { type EtcdMember, type EtcdSummary, freshStatus } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
-import { hostnameOf, isSilent, nodeName, roleOfNode } from '../node.ts';
-import { quorumOf } from '../quorum.ts';
+import { getHostname, isSilent, nodeName, roleOfNode } from '../node.ts';
+import { computeQuorum } from '../quorum.ts';
 import { listed } from '../words.ts';
 import { listKnownHosts } from './compare.ts';
 import { clusterAlarmChecks, clusterEtcdCheck, quorumAdvice } from './etcd.ts';
@@ -48,7 +48,7 @@ function quorumCheck(planes: readonly DiagnosedNode[], etcd: EtcdSummary): Docto
   if (!isLeaderless || etcd.isPending) return check;
   const voters = votersInLogs(running);
   const alive = running.filter(({ member }) => voters.has(member?.id ?? '')).length;
-  const { needed, held } = quorumOf(voters.size, alive);
+  const { needed, held } = computeQuorum(voters.size, alive);
   const missing = planes.filter((one) => !running.includes(one));
   const known: DoctorFinding = check.findings[0] ?? {
     name: 'etcd-quorum',
@@ -113,7 +113,8 @@ function leftovers(planes: readonly DiagnosedNode[], members: readonly EtcdMembe
       (one) =>
         freshStatus(one.node) !== null &&
         one.member?.id !== id &&
-        (peerHosts.some((host) => listKnownHosts(one).includes(hostOf(host))) || hostnameOf(one.node) === name),
+        (peerHosts.some((host) => listKnownHosts(one).includes(toCanonicalHost(host))) ||
+          getHostname(one.node) === name),
     );
     const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
     const hasResponded = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;

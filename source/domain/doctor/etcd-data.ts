@@ -1,9 +1,9 @@
-import { awaitsData, etcdServiceOf } from '../bootstrap.ts';
+import { awaitsData, getEtcdService } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { freshStatus, isEtcdApart, wipeEtcdCommand } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent } from '../node.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 import { type EtcdEntry, etcdEntries } from './etcd-log.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -13,7 +13,7 @@ import { cleanLine } from './witness-line.ts';
 export const otherData = 'etcd:other-data';
 
 /** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
-function wipeOf({ node, getDetail }: DiagnosedNode) {
+function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
   const isApart = isEtcdApart(lastValue(getDetail('volumes')) ?? []);
   return {
     what: isApart ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
@@ -33,7 +33,7 @@ const quoting = ({ node }: DiagnosedNode, { line }: EtcdEntry) =>
 export function foreignData(diagnosed: DiagnosedNode): DoctorFinding | null {
   const entry = etcdEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
   if (entry === undefined) return null;
-  const { what, run } = wipeOf(diagnosed);
+  const { what, run } = getWipeInstructions(diagnosed);
   return {
     ...quoting(diagnosed, entry),
     name: 'etcd-member',
@@ -49,7 +49,7 @@ function endedWith(diagnosed: DiagnosedNode, pattern: RegExp): EtcdEntry | undef
   const { node } = diagnosed;
   const stage = lastValue(node.facts.machineStatus)?.stage;
   const isMeantToRun = !isSilent(node) && (stage === 'running' || stage === 'booting') && !awaitsData(node);
-  if (!isMeantToRun || etcdServiceOf(node)?.health === 'OK') return undefined;
+  if (!isMeantToRun || getEtcdService(node)?.health === 'OK') return undefined;
   const entries = etcdEntries(diagnosed);
   const servedAt = entries.findLastIndex(({ message }) => message.includes('ready to serve client requests'));
   return entries.slice(servedAt + 1).findLast(({ message, error }) => pattern.test(`${message} ${error}`));
@@ -62,10 +62,10 @@ function removedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
   const entry = endedWith(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
-  const { what, run } = wipeOf(diagnosed);
+  const { what, run } = getWipeInstructions(diagnosed);
   const base = { ...quoting(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
-  if (etcdServiceOf(node)?.state === 'Finished') {
+  if (getEtcdService(node)?.state === 'Finished') {
     return [
       {
         ...base,
@@ -91,7 +91,7 @@ function damageAdvice(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<D
   const { etcd, member } = diagnosed;
   const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
   if (isSpared(diagnosed) && healthyAddress) {
-    const { what, run } = wipeOf(diagnosed);
+    const { what, run } = getWipeInstructions(diagnosed);
     const id = etcd.members?.find((one) => one.id === member?.id)?.id;
     return {
       next: `The other members have the data. Check its disk, remove its member, and wipe ${what}; it then joins as a new member.`,
@@ -112,7 +112,7 @@ export function etcdDataFindings(planes: readonly DiagnosedNode[]): readonly Doc
     return entry ? [{ diagnosedNode: diagnosed, entry }] : [];
   });
   const voters = Math.max(planes.length, planes[0]?.etcd.memberCount ?? 0);
-  const isMajorityLeft = quorumOf(voters, voters - damaged.length).held;
+  const isMajorityLeft = computeQuorum(voters, voters - damaged.length).held;
   return [
     ...planes.flatMap(removedMember),
     ...damaged.map(

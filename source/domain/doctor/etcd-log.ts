@@ -1,4 +1,4 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
@@ -19,7 +19,7 @@ export interface EtcdEntry {
   readonly took: string;
 }
 
-function fieldsOf(line: string): Readonly<Record<string, unknown>> {
+function parseLogFields(line: string): Readonly<Record<string, unknown>> {
   try {
     return line.startsWith('{') ? JSON.parse(line) : { msg: line };
   } catch {
@@ -30,8 +30,8 @@ function fieldsOf(line: string): Readonly<Record<string, unknown>> {
 /** etcd's log leaves out the leading zeros that talosctl prints. */
 export const fullMemberId = (id: string): string => id.padStart(16, '0');
 
-function entryOf(line: string): EtcdEntry {
-  const fields = fieldsOf(line);
+function parseEtcdLine(line: string): EtcdEntry {
+  const fields = parseLogFields(line);
   const text = (name: string): string => (typeof fields[name] === 'string' ? fields[name] : '');
   const error = text('error');
   const id = text('remote-peer-id') || text('peer-id') || text('remote-member-id');
@@ -42,12 +42,12 @@ function entryOf(line: string): EtcdEntry {
     message: text('msg'),
     error,
     peerId: id === '' ? null : fullMemberId(id),
-    peerHost: peer === '' ? null : hostOf(peer),
+    peerHost: peer === '' ? null : toCanonicalHost(peer),
     took: text('took'),
   };
 }
 
-const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(entryOf));
+const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(parseEtcdLine));
 
 /** Returns the end of the node's etcd log, oldest first, or an empty list if it was not read. */
 export function etcdEntries({ node, getDetail }: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly EtcdEntry[] {

@@ -4,7 +4,7 @@ import { type EtcdSummary, freshStatus } from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
 import { isCorruptEverywhere, statusNotAllowed } from '../etcd-words.ts';
 import { hasServiceFailed } from '../health.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { listed } from '../words.ts';
 import { buildAlarmProblem, type EtcdMemberProblem, learnerProblem, memberIllness } from './etcd.ts';
@@ -22,11 +22,11 @@ const joinsWithinMs = 5 * 60_000;
 export const joinsInTime = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinsWithinMs;
 
-const serviceOf = ({ node }: DiagnosedNode) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
+const findEtcdService = ({ node }: DiagnosedNode) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
 
 /** Returns when etcd started preparing to join, or null if it is not preparing. */
 function preparesSince(diagnosed: DiagnosedNode): number | null {
-  const service = serviceOf(diagnosed);
+  const service = findEtcdService(diagnosed);
   if (!service || hasServiceFailed(service)) return null;
   return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
@@ -67,7 +67,7 @@ export function bootstrapCheck(diagnosedNodes: readonly DiagnosedNode[]): Doctor
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
 function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
   const { node, member, etcd } = diagnosed;
-  const service = serviceOf(diagnosed);
+  const service = findEtcdService(diagnosed);
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
     return { text: 'its etcd cannot start: it is waiting for its address', ...adviceForWait(service, []) };
   }
@@ -97,7 +97,7 @@ function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Par
 function joinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
-  const begun = since ?? serviceOf(diagnosed)?.changedAt ?? null;
+  const begun = since ?? findEtcdService(diagnosed)?.changedAt ?? null;
   const isLate = begun !== null && now - begun > joinsWithinMs;
   return {
     name: 'etcd-join',
@@ -164,7 +164,7 @@ function memberFindings(
   const problem = memberIllness(reason, freshStatus(node) !== null);
   const ill = about(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
-  if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(diagnosed)?.health === 'OK') {
+  if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && findEtcdService(diagnosed)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
     return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, evidenceLogs: [] }];
   }

@@ -1,5 +1,5 @@
 import { isAddress } from '../address.ts';
-import { etcdServiceOf } from '../bootstrap.ts';
+import { getEtcdService } from '../bootstrap.ts';
 import { freshStatus } from '../etcd.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { listed } from '../words.ts';
@@ -18,7 +18,7 @@ interface Dispute {
 }
 
 const isWell = ({ node }: DiagnosedNode): boolean =>
-  (freshStatus(node)?.leaderId ?? null) !== null && etcdServiceOf(node)?.health !== 'Fail';
+  (freshStatus(node)?.leaderId ?? null) !== null && getEtcdService(node)?.health !== 'Fail';
 
 /** etcd probes every 5 s. Between healthy members, only a repeated and ongoing failure counts. */
 const betweenHealthy = { lastsMs: 4000, agoMs: 90_000 };
@@ -26,7 +26,7 @@ const betweenHealthy = { lastsMs: 4000, agoMs: 90_000 };
 /** Checks whether the error may still apply to the peer, and is not caused merely by the peer being down. */
 function concernsNow({ kind, at, error }: EtcdPeerError, to: DiagnosedNode | undefined): boolean {
   if (to === undefined) return true;
-  const service = etcdServiceOf(to.node);
+  const service = getEtcdService(to.node);
   const isRefused = error.includes('connection refused');
   // The same firewall may keep the endpoint from reaching a machine that responds directly.
   if (isSilent(to.node)) return to.withoutCredentials === 'configured' && !isRefused;
@@ -37,12 +37,12 @@ function concernsNow({ kind, at, error }: EtcdPeerError, to: DiagnosedNode | und
   return service.state === 'Running' && (isNewer || isStuck);
 }
 
-function disputesOf(from: DiagnosedNode, planes: readonly DiagnosedNode[]): readonly Dispute[] {
-  const targetOf = ({ peerId, peerHost }: EtcdPeerError): DiagnosedNode | undefined =>
+function listPeerFailures(from: DiagnosedNode, planes: readonly DiagnosedNode[]): readonly Dispute[] {
+  const findTarget = ({ peerId, peerHost }: EtcdPeerError): DiagnosedNode | undefined =>
     planes.find(({ member }) => peerId !== null && member?.id === peerId) ??
     planes.find((one) => peerHost !== null && listKnownHosts(one).includes(peerHost));
-  const errors = listCurrentPeerErrors(from).filter((one) => concernsNow(one, targetOf(one)));
-  const byPeer = Map.groupBy(errors, (one) => targetOf(one) ?? one.peerHost ?? one.peerId);
+  const errors = listCurrentPeerErrors(from).filter((one) => concernsNow(one, findTarget(one)));
+  const byPeer = Map.groupBy(errors, (one) => findTarget(one) ?? one.peerHost ?? one.peerId);
   return [...byPeer.values()].flatMap((same) => {
     // A refused certificate also shows as a closed connection, and a timeout does not always name the address.
     const last =
@@ -50,7 +50,7 @@ function disputesOf(from: DiagnosedNode, planes: readonly DiagnosedNode[]): read
       same.findLast(({ peerHost }) => peerHost !== null) ??
       same.at(-1);
     if (last === undefined) return [];
-    const to = targetOf(last);
+    const to = findTarget(last);
     const [since, until] = [same[0]?.at ?? 0, same.at(-1)?.at ?? 0];
     const goesOn = until - since >= betweenHealthy.lastsMs && from.now - until <= betweenHealthy.agoMs;
     const isReal = goesOn || !isWell(from) || (to !== undefined && !isWell(to));
@@ -73,10 +73,10 @@ function movedAmong(disputes: readonly Dispute[], planes: readonly DiagnosedNode
   return astray.filter(({ to }) => (to ? to.getDetail('addresses').status === 'ok' : haveAllMoved));
 }
 
-const nameOf = ({ node }: DiagnosedNode): string => nodeName(node);
+const getName = ({ node }: DiagnosedNode): string => nodeName(node);
 const maxQuotedMembers = 3;
 
-function findingOf(
+function buildPeerFinding(
   key: string,
   disputes: readonly Dispute[],
   describe: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
@@ -94,11 +94,11 @@ function findingOf(
       concerns: involved.map(({ node }) => node.address),
       gravity: ill.length === 0 ? 'warning' : 'bad',
       ...(ill.length === 0 && { isAlone: true }),
-      ...describe(new Intl.ListFormat('en-GB').format(involved.map(nameOf).toSorted())),
+      ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
       opens: { tab: 'etcd' },
 
       evidence: quoted.map(({ from, last }) => ({
-        label: `etcd on ${nameOf(from)}`,
+        label: `etcd on ${getName(from)}`,
         text: cleanLine(last.line),
       })),
     },
@@ -106,15 +106,15 @@ function findingOf(
 }
 
 /** Returns e.g. "cp3 and the other members" if one of several members is in every failure, and otherwise null. */
-function sidesOf(disputes: readonly Dispute[]): string | null {
+function describeIsolatedMember(disputes: readonly Dispute[]): string | null {
   const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
   const common = involved.find((one) => disputes.every(({ from, to }) => from === one || to === one));
-  return involved.length > 2 && common ? `${nameOf(common)} and the other members` : null;
+  return involved.length > 2 && common ? `${getName(common)} and the other members` : null;
 }
 
 /** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
 export function peerFindings(planes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
-  const disputes = planes.filter(({ node }) => !isSilent(node)).flatMap((one) => disputesOf(one, planes));
+  const disputes = planes.filter(({ node }) => !isSilent(node)).flatMap((one) => listPeerFailures(one, planes));
   const moved = movedAmong(disputes, planes);
   const old = [...new Set(moved.flatMap(({ last }) => last.peerHost ?? []))].toSorted();
   // Anyone can connect with a wrong certificate, so an unknown peer only matters to an unhealthy member.
@@ -133,20 +133,20 @@ export function peerFindings(planes: readonly DiagnosedNode[]): readonly DoctorF
     ),
   );
   return [
-    ...findingOf('moved', moved, () => ({
+    ...buildPeerFinding('moved', moved, () => ({
       text: `etcd members look for each other at ${listed(old)}, which no control plane has now`,
       next: 'Their data is intact. Give each machine its old address again, in addition to the new one. Once etcd has a quorum, remove the old addresses, one machine at a time: Talos updates the peer URLs.',
     })),
-    ...findingOf('certificate', ofKind('certificate'), (names) => ({
+    ...buildPeerFinding('certificate', ofKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
       next: 'Check that their clocks are right, that they have the same etcd CA (cluster.etcd.ca), and that they reach each other from their own addresses, without NAT.',
     })),
-    ...findingOf('cluster', strangers, (names) => ({
+    ...buildPeerFinding('cluster', strangers, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,
       next: 'One of them was bootstrapped or restored on its own. Wipe nothing until you know which has the data that you need.',
     })),
-    ...findingOf('blocked', blocked, (names) => ({
-      text: `etcd traffic does not get through between ${sidesOf(blocked) ?? names}`,
+    ...buildPeerFinding('blocked', blocked, (names) => ({
+      text: `etcd traffic does not get through between ${describeIsolatedMember(blocked) ?? names}`,
       next: 'Both sides are on. Check firewalls, ingress rules, routes and the MTU between them: TCP port 2380 must be open in both directions. An etcd that hangs on its disk looks the same.',
     })),
   ];

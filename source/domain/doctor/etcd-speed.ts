@@ -1,6 +1,6 @@
 import { freshStatus } from '../etcd.ts';
 import { type EtcdEntry, etcdEntries, listCurrentPeerErrors } from './etcd-log.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
@@ -19,7 +19,7 @@ const isSlowWrite = ({ message }: EtcdEntry): boolean => message.includes('slow 
 /** Requests that waited for an election end shortly after it. */
 const afterElectionMs = 2000;
 
-const electionsOf = (diagnosed: DiagnosedNode): readonly number[] =>
+const listElectionTimes = (diagnosed: DiagnosedNode): readonly number[] =>
   etcdEntries(diagnosed).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
 
 /** Ignores requests that waited for a leader or other members, because they say nothing about the disk. */
@@ -28,7 +28,7 @@ function slowEntries(diagnosed: DiagnosedNode): readonly EtcdEntry[] {
   const entries = etcdEntries(diagnosed);
   const isLed = (freshStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
   const isInTouch = isLed && listCurrentPeerErrors(diagnosed).length === 0;
-  const elections = electionsOf(diagnosed);
+  const elections = listElectionTimes(diagnosed);
   return entries.flatMap((entry) => {
     const { at, message } = entry;
     const took = milliseconds(entry.took);
@@ -56,7 +56,7 @@ function slowFindings(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'n
   const [slowest] = entries.toSorted((a, b) => milliseconds(b.took) - milliseconds(a.took));
   if (!slowest || pausesIn(entries) < slow.pauses) return [];
   // Each election stops all requests.
-  const elections = electionsOf(diagnosed).filter((at) => diagnosed.now - at < slow.withinMs);
+  const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slow.withinMs);
   return [
     {
       name: 'etcd-slow',
@@ -78,7 +78,7 @@ function slowFindings(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'n
 }
 
 export const slowEtcdCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
-  checkOf(diagnosed.node, {
+  buildNodeCheck(diagnosed.node, {
     name: 'speed of etcd',
     command: 'logs etcd',
     loaded: diagnosed.getDetail('etcdLog'),

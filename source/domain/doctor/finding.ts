@@ -1,7 +1,7 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { errorOf, type Loaded } from '../loaded.ts';
+import { getLoadError, type Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 
 /** The view that shows more about a finding: a node tab, a service log or a resource. */
@@ -74,15 +74,16 @@ export interface DoctorFinding {
 export type NodeFinding = Omit<DoctorFinding, 'node'>;
 
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
-export function remedyOf({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
+export function formatRemedyClause({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
   const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
   return run === undefined ? words : `${words}: ${run}`;
 }
 
-export const commandsOf = ({ run }: { readonly run?: string | undefined }): readonly string[] => run?.split('\n') ?? [];
+export const listRemedyCommands = ({ run }: { readonly run?: string | undefined }): readonly string[] =>
+  run?.split('\n') ?? [];
 
 /** Returns the complete command that reads the data behind a finding, for the user to copy. */
-export function readerOf({ command, node }: Pick<DoctorFinding, 'command' | 'node'>): string | null {
+export function formatReadCommand({ command, node }: Pick<DoctorFinding, 'command' | 'node'>): string | null {
   if (command === undefined) return null;
   const words = command.split(' ');
   return words[0] === 'kubectl'
@@ -128,7 +129,7 @@ export const buildCheckIfFound = (
   findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
 
 /** Lists the findings of all checks, each with the command of its check. */
-export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
+export const collectFindings = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
 interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
@@ -142,10 +143,10 @@ export const toOurClock = ({ clockDifferenceMs }: NodeRecord, at: number | null 
   at === null ? null : at - clockDifferenceMs;
 
 /** Builds a check by evaluating a value that was read from the node. */
-export function checkOf<T>(node: NodeRecord, reading: Reading<T>): DoctorCheck {
+export function buildNodeCheck<T>(node: NodeRecord, reading: Reading<T>): DoctorCheck {
   const { name, command, loaded, findings, fine } = reading;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';
-  const error = errorOf(loaded);
+  const error = getLoadError(loaded);
   if (!isRead || isSilent(node)) {
     const state = loaded.status === 'loading' && !isSilent(node) ? 'reading' : 'not read';
     return { name, command, state, fine: null, error, findings: [] };

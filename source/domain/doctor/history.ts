@@ -1,8 +1,8 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
-import { identityOf } from '../machine.ts';
+import { getNodeIdentity } from '../machine.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
@@ -64,11 +64,11 @@ export function removedCheck(
   { node, member, etcd, object }: DiagnosedNode,
   changes: readonly PastChange[],
 ): DoctorCheck | null {
-  const own = [node.address, ...node.announced.addresses].map(hostOf);
+  const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
   const isMember = etcd.members?.some(({ id }) => id === member?.id) ?? true;
   const removes = (change: PastChange): boolean =>
     change.kind === 'remove member'
-      ? change.hosts.some((host) => own.includes(hostOf(host)))
+      ? change.hosts.some((host) => own.includes(toCanonicalHost(host)))
       : change.kind === 'delete node' && change.name === nodeName(node) && object === undefined;
   const last = changes.findLast((change) => change.end !== 'failed' && removes(change));
   if (isMember || etcd.list !== 'read' || last === undefined) return null;
@@ -105,7 +105,7 @@ export function versionCheck({ node }: DiagnosedNode, own: readonly PastChange[]
   const last = own.findLast(setsVersion);
   const target = last?.kind === 'upgrade' ? last.version : null;
   // Without a matching ID, the machine may have been reinstalled since.
-  const isSameMachine = last?.machine != null && last.machine === identityOf(node);
+  const isSameMachine = last?.machine != null && last.machine === getNodeIdentity(node);
   const isOld =
     last !== undefined &&
     target !== null &&

@@ -29,7 +29,7 @@ const wholeDisk = (device: string): string =>
     .replace(/(?<=^(?:[hsv]|xv)d[a-z]+)\d+$/, '');
 
 /** Reads from the log how devices were attached, because they may be gone by now. */
-const attachmentsOf = oncePerLog((messages: readonly KernelMessage[]) => {
+const parseDeviceAttachments = oncePerLog((messages: readonly KernelMessage[]) => {
   /** This maps a SCSI address such as "5:0:0:1" to a disk name. */
   const names = new Map<string, string>();
   const remote = new Set<string>();
@@ -51,7 +51,10 @@ const attachmentsOf = oncePerLog((messages: readonly KernelMessage[]) => {
 });
 
 /** Finds the disks that Talos runs from, including encrypted or RAID devices that are built on them. */
-function systemDisksOf({ getDetail }: Pick<DiagnosedNode, 'getDetail'>, disks: readonly Disk[]): ReadonlySet<string> {
+function findSystemDiskIds(
+  { getDetail }: Pick<DiagnosedNode, 'getDetail'>,
+  disks: readonly Disk[],
+): ReadonlySet<string> {
   const ids = [
     lastValue(getDetail('systemDisk')),
     ...(lastValue(getDetail('volumes')) ?? []).flatMap(({ name, path, device }) =>
@@ -73,23 +76,23 @@ export function diskFinder(
 ): (device: string) => NamedDisk {
   const disks = lastValue(diagnosed.getDetail('disks')) ?? [];
   const mounts = lastValue(diagnosed.getDetail('mounts')) ?? [];
-  const system = systemDisksOf(diagnosed, disks);
-  const { names, remote, hasLostIscsi } = attachmentsOf(messages);
+  const system = findSystemDiskIds(diagnosed, disks);
+  const { names, remote, hasLostIscsi } = parseDeviceAttachments(messages);
 
-  const placesOf = (id: string): readonly string[] =>
+  const listMountPoints = (id: string): readonly string[] =>
     mounts.filter(({ device }) => wholeDisk(device) === id).map(({ place }) => place);
 
   // The lines about a disk's attachment may already have dropped out of the log.
   const wasRemote = (id: string): boolean =>
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
-  function purposeOf(id: string, disk: Disk | undefined): DiskUse {
+  function getPurpose(id: string, disk: Disk | undefined): DiskUse {
     if (system.has(id)) return 'system';
     // A USB port without a disk has some other device.
     if (/^(?:sr|fd|loop|zram)\d|^\d+-/.test(id) || disk?.readOnly || disk?.bytes === 0) return 'media';
     if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isOverNetwork(disk) : wasRemote(id)))
       return 'volume';
-    const places = placesOf(id);
+    const places = listMountPoints(id);
     return places.length > 0 && places.every((place) => place.startsWith('/var/lib/kubelet/')) ? 'volume' : 'data';
   }
 
@@ -99,7 +102,7 @@ export function diskFinder(
       names.get(device) ??
       wholeDisk(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
     const disk = disks.find((one) => one.id === id);
-    return { id, use: purposeOf(id, disk), isMounted: placesOf(id).length > 0, ...(disk && { disk }) };
+    return { id, use: getPurpose(id, disk), isMounted: listMountPoints(id).length > 0, ...(disk && { disk }) };
   };
 }
 

@@ -1,11 +1,11 @@
 import type { NodeFinding } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, type NamedDisk } from './kernel-devices.ts';
 import {
+  countOccurrences,
   type KernelMessage,
-  kernelMessagesOf,
-  occasionsOf,
   ofLastMinutes,
   oncePerLog,
+  parseKernelMessages,
   quoteKernel,
 } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -55,7 +55,7 @@ interface DiskMessage extends KernelMessage {
 
 export const isAboutDisk = ({ text }: KernelMessage): boolean => events.some(([, words]) => words.test(text));
 
-const diskMessagesOf = oncePerLog((messages: readonly KernelMessage[]): readonly DiskMessage[] =>
+const parseDiskMessages = oncePerLog((messages: readonly KernelMessage[]): readonly DiskMessage[] =>
   messages.flatMap((message) => {
     const [event, words] = events.find(([, words]) => words.test(message.text)) ?? [];
     const device = words?.exec(message.text)?.[1];
@@ -65,7 +65,7 @@ const diskMessagesOf = oncePerLog((messages: readonly KernelMessage[]): readonly
 
 /** The machine's disks only need to be read if the kernel log has disk errors. */
 export const namesDisks = (lines: readonly string[]): boolean =>
-  only(diskMessagesOf(kernelMessagesOf(lines)), ...errorEventKinds).length > 0;
+  only(parseDiskMessages(parseKernelMessages(lines)), ...errorEventKinds).length > 0;
 
 const only = (messages: readonly DiskMessage[], ...wanted: DiskEvent[]): readonly DiskMessage[] =>
   messages.filter(({ event }) => wanted.includes(event));
@@ -82,7 +82,7 @@ function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], diagnosed
   const broken = isAttached ? only(open, 'stopped', 'corrupt') : [];
   const lately = ofLastMinutes(open, 10, diagnosed);
   const lastsMs = (lately.at(-1)?.at ?? 0) - (lately[0]?.at ?? 0);
-  if (broken.length === 0 && (occasionsOf(lately) < 5 || lastsMs < 180_000)) return null;
+  if (broken.length === 0 && (countOccurrences(lately) < 5 || lastsMs < 180_000)) return null;
   const what = broken.length > 0 ? 'has a file system that stopped working' : 'keeps failing';
   return {
     name: broken.length > 0 ? 'file-system' : 'disk',
@@ -160,8 +160,8 @@ function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: D
     proof: proof.slice(0, 1),
   });
   if (ofLastMinutes(errors, 30, diagnosed).length > 0) return verdict('has I/O errors', errors);
-  if (occasionsOf(resets) >= 3) return verdict('keeps timing out or resetting', resets);
-  return occasionsOf(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
+  if (countOccurrences(resets) >= 3) return verdict('keeps timing out or resetting', resets);
+  return countOccurrences(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
 }
 
 function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): NodeFinding | null {
@@ -186,10 +186,10 @@ export function kernelDiskFindings(
   messages: readonly KernelMessage[],
   diagnosed: DiagnosedNode,
 ): readonly NodeFinding[] {
-  const diskMessages = diskMessagesOf(messages);
+  const diskMessages = parseDiskMessages(messages);
   if (diskMessages.length === 0) return [];
-  const diskOf = diskFinder(diagnosed, messages);
-  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, diskOf(one)]));
+  const resolveDisk = diskFinder(diagnosed, messages);
+  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, resolveDisk(one)]));
   return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
     .flatMap((all) => {
       const disk = disks.get(all[0]?.device ?? '');

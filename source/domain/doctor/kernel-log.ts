@@ -31,7 +31,7 @@ export function oncePerLog<Log extends readonly unknown[], T>(read: (log: Log) =
 const probingMs = 120_000;
 
 /** Extracts the kernel's own messages from the output of `dmesg`, oldest first. */
-export const kernelMessagesOf = oncePerLog((lines: readonly string[]): readonly KernelMessage[] => {
+export const parseKernelMessages = oncePerLog((lines: readonly string[]): readonly KernelMessage[] => {
   const messages = lines.flatMap((line) => {
     if (!line.startsWith('kern:')) return [];
     const { time, level, message } = readLine(line, 0);
@@ -61,7 +61,7 @@ export function kernelMessagesBefore(
 ): readonly KernelMessage[] {
   const lines = isContainer(node) ? null : lastValue(getDetail('kernelLog'));
   const end = at + node.clockDifferenceMs;
-  return kernelMessagesOf(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
+  return parseKernelMessages(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
 }
 
 const episodeGapMs = 6 * 3_600_000;
@@ -73,7 +73,7 @@ export function lastEpisode(messages: readonly KernelMessage[]): readonly Kernel
 }
 
 /** Lines within about a second count once, because one event often logs many lines. */
-export function occasionsOf(messages: readonly KernelMessage[]): number {
+export function countOccurrences(messages: readonly KernelMessage[]): number {
   let count = 0;
   let last = -Infinity;
   for (const { at } of messages) {
@@ -85,7 +85,7 @@ export function occasionsOf(messages: readonly KernelMessage[]): number {
 }
 
 /** Returns the same value for messages that differ only in numbers and addresses. */
-export const kernelPatternOf = ({ text }: KernelMessage): string =>
+export const getKernelMessageSignature = ({ text }: KernelMessage): string =>
   text.replace(/\b[\da-f]{2,}\b|0x[\da-f]+|\d+/g, '#');
 
 const maxQuotes = 3;
@@ -96,7 +96,7 @@ export function quoteKernel(
   { node }: Pick<DiagnosedNode, 'node'>,
   first: readonly KernelMessage[] = [],
 ): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'evidenceLogs'>> {
-  const patterns = Map.groupBy(new Set([...first, ...messages]), kernelPatternOf);
+  const patterns = Map.groupBy(new Set([...first, ...messages]), getKernelMessageSignature);
   return {
     since: toOurClock(node, messages[0]?.at),
     opens: { log: 'kernel' },

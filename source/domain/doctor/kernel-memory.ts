@@ -1,6 +1,6 @@
 import { listed } from '../words.ts';
 import type { NodeFinding } from './finding.ts';
-import { type KernelMessage, occasionsOf, ofLastMinutes, oncePerLog, quoteKernel } from './kernel-log.ts';
+import { countOccurrences, type KernelMessage, ofLastMinutes, oncePerLog, quoteKernel } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 interface MemoryKill extends KernelMessage {
@@ -17,7 +17,7 @@ export const isMemoryKill = ({ text }: KernelMessage): boolean => killed.test(te
 const ofTalos = /^(?:apid|trustd|machined|dashboard|udevd|containerd|kubelet|etcd)$/;
 const ofCluster = /^(?:kube-|cilium-|calico-|flanneld|coredns)/;
 
-const killsOf = oncePerLog((messages: readonly KernelMessage[]): readonly MemoryKill[] => {
+const parseMemoryKills = oncePerLog((messages: readonly KernelMessage[]): readonly MemoryKill[] => {
   const kills: MemoryKill[] = [];
   /** The summary line before a kill names the cgroup that reached its limit. */
   let group: string | undefined;
@@ -33,7 +33,7 @@ const killsOf = oncePerLog((messages: readonly KernelMessage[]): readonly Memory
   return kills;
 });
 
-const namesOf = (kills: readonly MemoryKill[]): string =>
+const formatProcessNames = (kills: readonly MemoryKill[]): string =>
   listed([...new Set(kills.map(({ process }) => process).toReversed())]);
 
 const wording = {
@@ -58,14 +58,14 @@ export function kernelMemoryFindings(
   messages: readonly KernelMessage[],
   diagnosed: DiagnosedNode,
 ): readonly NodeFinding[] {
-  const recent = ofLastMinutes(killsOf(messages), 6 * 60, diagnosed);
+  const recent = ofLastMinutes(parseMemoryKills(messages), 6 * 60, diagnosed);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
   return [...groups].flatMap(([key, kills]): readonly NodeFinding[] => {
     const { limit = 'pod', process = '' } = kills[0] ?? {};
     const isNeeded = limit !== 'pod' || ofCluster.test(process);
     const lately = ofLastMinutes(kills, 30, diagnosed);
     const isCurrent = lately.length > 0;
-    if (limit !== 'machine' && occasionsOf(lately) < (isNeeded ? 1 : 3)) return [];
+    if (limit !== 'machine' && countOccurrences(lately) < (isNeeded ? 1 : 3)) return [];
     const { text, next } = wording[limit];
     const grave = isNeeded ? ({ name: 'out-of-memory', gravity: 'bad' } as const) : ofApplication;
     return [
@@ -73,7 +73,7 @@ export function kernelMemoryFindings(
         ...grave,
         ...(!isCurrent && { gravity: 'notice', isAlone: true }),
         key: `out-of-memory:${key}`,
-        text: text(namesOf(kills)),
+        text: text(formatProcessNames(kills)),
         next,
         ...quoteKernel(kills, diagnosed),
       },

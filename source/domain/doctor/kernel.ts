@@ -1,18 +1,18 @@
-import { signsOf } from '../health.ts';
+import { listSymptoms } from '../health.ts';
 import { isContainer } from '../node.ts';
-import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-complaints.ts';
 import { isAboutDisk, kernelDiskFindings } from './kernel-disks.ts';
 import {
+  countOccurrences,
+  getKernelMessageSignature,
   type KernelMessage,
   kernelMessagesBefore,
-  kernelMessagesOf,
-  kernelPatternOf,
   lastEpisode,
-  occasionsOf,
   ofLastMinutes,
   oncePerLog,
+  parseKernelMessages,
   quoteKernel,
 } from './kernel-log.ts';
 import { isMemoryKill, kernelMemoryFindings } from './kernel-memory.ts';
@@ -42,11 +42,11 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   }
   return {
     known: Map.groupBy(known, ({ complaint, subject }) => `${complaint.key}:${subject}`),
-    unknown: Map.groupBy(unknown, kernelPatternOf),
+    unknown: Map.groupBy(unknown, getKernelMessageSignature),
   };
 });
 
-const hasSigns = ({ node }: DiagnosedNode): boolean => signsOf(node).length > 0;
+const hasSigns = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
 
 function knownFinding(key: string, all: readonly KnownMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const [first] = all;
@@ -54,10 +54,10 @@ function knownFinding(key: string, all: readonly KnownMessage[], diagnosed: Diag
   const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
   const isIll = hasSigns(diagnosed);
   const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, diagnosed);
-  if (occasionsOf(recent) < times) return [];
+  if (countOccurrences(recent) < times) return [];
   // An event from hours ago is worth reporting, but must not be blamed for a current problem.
   const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
-  const isBroken = occasionsOf(ofLastMinutes(all, minutes, diagnosed)) >= problemTimes;
+  const isBroken = countOccurrences(ofLastMinutes(all, minutes, diagnosed)) >= problemTimes;
   return [
     {
       name,
@@ -78,12 +78,12 @@ function isStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): bool
   if (level >= critical) return ofLastMinutes(same, 60, diagnosed).length > 0;
   if (ofLastMinutes(same, 10, diagnosed).length === 0) return false;
   const recent = ofLastMinutes(same, 30, diagnosed);
-  if (level === error) return occasionsOf(recent) >= (hasSigns(diagnosed) ? 3 : 5) || recent.length >= 50;
-  return occasionsOf(recent) >= 10 && recent.length >= (hasSigns(diagnosed) ? 10 : 30);
+  if (level === error) return countOccurrences(recent) >= (hasSigns(diagnosed) ? 3 : 5) || recent.length >= 50;
+  return countOccurrences(recent) >= 10 && recent.length >= (hasSigns(diagnosed) ? 10 : 30);
 }
 
 /** The full message is still shown in the evidence. */
-const headlineOf = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
+const truncateHeadline = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
 /** Returns one finding for all storms, because one fault usually logs several different lines. */
 function stormFindings(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): readonly NodeFinding[] {
@@ -100,13 +100,13 @@ function stormFindings(patterns: Iterable<readonly KernelMessage[]>, diagnosed: 
       name: 'kernel',
       key: 'kernel:storm',
       subject: storms
-        .flatMap((same) => same.slice(0, 1).map(kernelPatternOf))
+        .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
         .toSorted()
         .join(),
       // The kernel reserves this level for real failures, such as a failed RAID disk.
       gravity: first.level >= critical ? 'warning' : 'notice',
       isAlone: true,
-      text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${headlineOf(first.text)}`,
+      text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
       next: 'If something does not work, check the device or driver that the message names.',
       ...quoteKernel(storms.flat(), diagnosed),
     },
@@ -147,7 +147,7 @@ const driverFindings = (messages: readonly KernelMessage[], diagnosed: Diagnosed
     });
 
 function kernelFindings(lines: readonly string[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
-  const messages = kernelMessagesOf(lines);
+  const messages = parseKernelMessages(lines);
   const { known, unknown } = sortMessages(messages);
   return [
     ...kernelDiskFindings(messages, diagnosed),
@@ -169,7 +169,7 @@ export const kernelChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =
   isContainer(diagnosed.node)
     ? []
     : [
-        checkOf(diagnosed.node, {
+        buildNodeCheck(diagnosed.node, {
           name: 'kernel log',
           command: 'dmesg',
           loaded: diagnosed.getDetail('kernelLog'),

@@ -1,14 +1,14 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
-import { kubernetesVersionOf } from '../node-facts.ts';
-import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
+import { getKubernetesVersion } from '../node-facts.ts';
+import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
 import { counted } from '../words.ts';
 import {
-  checkOf,
+  buildNodeCheck,
   type DoctorCheck,
   type DoctorFinding,
   type FindingPlace,
@@ -87,7 +87,7 @@ function nodeFindings(diagnosed: KubernetesCheckInput, status: KubernetesNode | 
 }
 
 export const examineKubernetes = (diagnosed: KubernetesCheckInput): DoctorCheck =>
-  checkOf(diagnosed.node, {
+  buildNodeCheck(diagnosed.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',
     loaded: diagnosed.node.facts.kubernetes,
@@ -113,7 +113,7 @@ export function withRollbackRemedy(
 ): DoctorCheck {
   if (!wayBack || !check.findings.some(isOfKubernetes)) return check;
   const { from, to } = wayBack;
-  const version = kubernetesVersionOf(node);
+  const version = getKubernetesVersion(node);
   // The kubelets are upgraded last.
   const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
@@ -147,7 +147,7 @@ const knownDiagnostics = (): Readonly<
 function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFinding {
   const { id, message, details, since } = diagnostic;
   const known = knownDiagnostics()[id];
-  const documentation = documentationOf(diagnostic);
+  const documentation = getDiagnosticDocsUrl(diagnostic);
   const more = documentation === null ? '' : `See ${documentation}`;
   return {
     name: known?.name ?? 'diagnostic',
@@ -164,7 +164,7 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFindin
 }
 
 export const diagnosticsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'Talos’ own checks',
     command: 'get diagnostics',
     loaded: getDetail('diagnostics'),
@@ -183,10 +183,10 @@ export function formerNames(
 ): ReadonlyMap<string, DoctorFinding> {
   const entries = nodes.flatMap((node) => {
     const name = lastValue(node.facts.kubernetes)?.name;
-    const own = [node.address, ...node.announced.addresses].map(hostOf);
+    const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
     return objects
       .filter((object) => name !== undefined && object.name !== name && !object.ready)
-      .filter(({ addresses = [] }) => addresses.some((address) => own.includes(hostOf(address))))
+      .filter(({ addresses = [] }) => addresses.some((address) => own.includes(toCanonicalHost(address))))
       .map((object): readonly [string, DoctorFinding] => [
         object.name,
         {

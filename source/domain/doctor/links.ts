@@ -1,7 +1,7 @@
 import { lastValue } from '../loaded.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { listed } from '../words.ts';
-import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
 import type { DiagnosedNode, WantedLink } from './patient.ts';
 
 const opens = { tab: 'network' } as const;
@@ -30,11 +30,11 @@ function portFindings(links: readonly Link[], { getDetail }: DiagnosedNode): rea
 
 /** A port may have no cable, but a bond member should have one. */
 function bondFindings(links: readonly Link[]): readonly NodeFinding[] {
-  const nameOf = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
+  const bondNameByIndex = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
   return links
     .filter((link) => link.masterIndex !== null && isLinkUp(link) === false)
     .flatMap(({ name, masterIndex }): readonly NodeFinding[] => {
-      const bond = nameOf.get(masterIndex);
+      const bond = bondNameByIndex.get(masterIndex);
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
@@ -80,7 +80,7 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
 }
 
 export const linksCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
-  checkOf(diagnosed.node, {
+  buildNodeCheck(diagnosed.node, {
     name: 'links',
     command: 'get links',
     loaded: diagnosed.getDetail('links'),

@@ -9,9 +9,9 @@ import type { DoctorFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { kindOfMessage, type Recurrence, recurrenceOf } from './recurring.ts';
-import { componentOf } from './static-pods.ts';
-import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
+import { findRecurrence, kindOfMessage, type Recurrence } from './recurring.ts';
+import { getControlPlaneComponent } from './static-pods.ts';
+import { getWorkloadName, isNetworkWorkload, isSystemPod } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
 import { parseEvidenceLine } from './witness-line.ts';
 import { findKeyErrorLines, joinValues } from './witness-words.ts';
@@ -47,7 +47,7 @@ interface Running extends Pick<LogToRead, 'part' | 'name'> {
 function runningOn({ node, getDetail }: DiagnosedNode): readonly Running[] {
   const containers = (lastValue(getDetail('pods')) ?? []).flatMap((one): readonly Running[] => {
     const { pod } = containerParts(one.id);
-    const id = componentOf(pod) ?? (isSystemPod(pod) ? workloadOf(pod) : null);
+    const id = getControlPlaneComponent(pod) ?? (isSystemPod(pod) ? getWorkloadName(pod) : null);
     return id !== null && one.isInPod && isRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
   });
   const extensions = (lastValue(node.facts.services) ?? [])
@@ -113,7 +113,7 @@ function stormIn(
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
     // A healthy kubelet's housekeeping logs an error every five minutes, so the allowed gap is shorter.
-    const series = recurrenceOf(times, itsNow, 4.5 * minuteMs);
+    const series = findRecurrence(times, itsNow, 4.5 * minuteMs);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];

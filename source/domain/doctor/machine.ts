@@ -1,14 +1,20 @@
 import { gibibytesText } from '../bytes.ts';
 import { clockOffset } from '../clocks.ts';
 import { minuteMs } from '../duration.ts';
-import { signsOf } from '../health.ts';
+import { listSymptoms } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, type NodeFinding } from './finding.ts';
+import {
+  buildNodeCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingPlace,
+  type NodeFinding,
+} from './finding.ts';
 import { type DiagnosedNode, lacksAddress, type MemoryAction, silentSince } from './patient.ts';
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
@@ -133,7 +139,7 @@ function conditionFinding(name: string, reason: string, { object }: Machine): No
 }
 
 function stageFindings(diagnosed: Machine): readonly NodeFinding[] {
-  return signsOf(diagnosed.node).flatMap((sign): readonly NodeFinding[] => {
+  return listSymptoms(diagnosed.node).flatMap((sign): readonly NodeFinding[] => {
     if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, diagnosed)];
     if (sign.kind !== 'stage' && sign.kind !== 'not ready') return [];
     const [next, opens] = seeEventsAdvice;
@@ -144,7 +150,7 @@ function stageFindings(diagnosed: Machine): readonly NodeFinding[] {
 }
 
 export const examineStage = (diagnosed: Machine): DoctorCheck =>
-  checkOf(diagnosed.node, {
+  buildNodeCheck(diagnosed.node, {
     name: 'machine',
     command: 'get machinestatus',
     loaded: diagnosed.node.facts.machineStatus,
@@ -153,7 +159,7 @@ export const examineStage = (diagnosed: Machine): DoctorCheck =>
   });
 
 export const memoryCheck = ({ node }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'memory',
     command: 'memory',
     loaded: node.facts.memory,
@@ -199,7 +205,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
 }
 
 export const outOfMemoryCheck = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'out of memory',
     command: 'get oomactions',
     loaded: getDetail('memoryActions'),
@@ -238,7 +244,7 @@ export function clockChecks({ node, getDetail }: DiagnosedNode): readonly Doctor
   const compare = lastValue(timeCheck);
   // A measured offset is more useful than a finding that the clock is not synchronised.
   const isMeasured = off.length > 0 || (compare !== null && isClockOff(compare));
-  const synchronised = checkOf(node, {
+  const synchronised = buildNodeCheck(node, {
     name: 'time',
     command: 'get timestatus',
     loaded: sync,
@@ -249,7 +255,7 @@ export function clockChecks({ node, getDetail }: DiagnosedNode): readonly Doctor
   const time = { ...synchronised, findings: isSilent(node) ? [] : [...synchronised.findings, ...off] };
   // With synchronisation disabled, there is no time server to query.
   if (isSyncOff && timeCheck.status === 'failed') return [time];
-  const compared = checkOf(node, {
+  const compared = buildNodeCheck(node, {
     name: 'clock',
     command: 'time',
     loaded: timeCheck,

@@ -1,9 +1,9 @@
 import type { DoctorFinding } from './finding.ts';
 
 /** Identifies one finding on one node. The severity is included, so a muted finding returns if it gets worse. */
-export const muteIdOf = ({ name, key, subject = '', gravity, node }: DoctorFinding): string =>
+export const getMuteId = ({ name, key, subject = '', gravity, node }: DoctorFinding): string =>
   JSON.stringify([name, key, subject, gravity, node]);
 
 /** @param muted - the names from config.json, and the IDs of single findings */
 export const isMuted = (finding: DoctorFinding, muted: readonly string[]): boolean =>
-  !finding.cannotBeMuted && (muted.includes(finding.name) || muted.includes(muteIdOf(finding)));
+  !finding.cannotBeMuted && (muted.includes(finding.name) || muted.includes(getMuteId(finding)));

@@ -1,11 +1,11 @@
-import { hostOf } from '../address.ts';
-import { errorOf, lastValue } from '../loaded.ts';
-import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
+import { toCanonicalHost } from '../address.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
+import { getHostname, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { counted, listed } from '../words.ts';
-import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
+import { listTalosMessages, quoteTalos } from './complaint-log.ts';
 import type { DoctorCheck } from './finding.ts';
-import { checkOf, type NodeFinding, toOurClock } from './finding.ts';
+import { buildNodeCheck, type NodeFinding, toOurClock } from './finding.ts';
 import type { DiagnosedNode, KubeSpanPeer, NameServer } from './patient.ts';
 
 const opens = { tab: 'network' } as const;
@@ -30,7 +30,7 @@ function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): r
 }
 
 export const nameServersCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'name servers',
     command: 'get dnsupstreams',
     loaded: getDetail('nameServers'),
@@ -46,13 +46,13 @@ function isLost(
 ): boolean {
   if (state !== 'unknown') return state === 'down';
   if (handshakeAt !== null) return true;
-  const other = others.find((one) => hostnameOf(one) === name);
+  const other = others.find((one) => getHostname(one) === name);
   return other !== undefined && [node, other].every((one) => now - (bootedAt(one) ?? now) > 2 * freshBoot);
 }
 
 /** @param others - all nodes, to tell a broken tunnel from a machine that is off */
 export const kubeSpanCheck = (diagnosed: DiagnosedNode, others: readonly NodeRecord[]): DoctorCheck =>
-  checkOf(diagnosed.node, {
+  buildNodeCheck(diagnosed.node, {
     name: 'KubeSpan',
     command: 'get kubespanpeerstatuses',
     loaded: diagnosed.getDetail('kubeSpanPeers'),
@@ -67,7 +67,7 @@ export const kubeSpanCheck = (diagnosed: DiagnosedNode, others: readonly NodeRec
           next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
           opens,
           since: handshakeAt,
-          concerns: others.filter((other) => hostnameOf(other) === name).map(({ address }) => address),
+          concerns: others.filter((other) => getHostname(other) === name).map(({ address }) => address),
           evidence: [{ label: 'state', text: state }],
         })),
     fine: (peers) => (peers.length === 0 ? 'not in use' : `${counted(peers.length, 'peer')} up`),
@@ -78,21 +78,21 @@ export function virtualAddressCheck(diagnosedNodes: readonly DiagnosedNode[]): D
   const controlPlanes = diagnosedNodes.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const responding = controlPlanes.filter(({ node }) => !isSilent(node));
   const readings = responding.flatMap(({ getDetail }) => [getDetail('addresses'), getDetail('sharedAddresses')]);
-  const error = readings.map(errorOf).find((one) => one !== null) ?? null;
+  const error = readings.map(getLoadError).find((one) => one !== null) ?? null;
   const isRead = error === null && responding.every(({ getDetail }) => getDetail('addresses').status === 'ok');
   const own = new Set(
     responding
       .flatMap(({ getDetail }) => lastValue(getDetail('addresses')) ?? [])
-      .map(({ address }) => hostOf(address.split('/')[0] ?? '')),
+      .map(({ address }) => toCanonicalHost(address.split('/')[0] ?? '')),
   );
   const wanted = responding.flatMap(({ getDetail }) => lastValue(getDetail('sharedAddresses')) ?? []);
   const missing = [...new Map(wanted.map((one) => [one.address, one])).values()].filter(
-    ({ address }) => !own.has(hostOf(address)),
+    ({ address }) => !own.has(toCanonicalHost(address)),
   );
   const shared = [...new Set(wanted.map(({ address }) => address))];
   // The control plane that wins the election logs why it cannot take the address.
   const failure = (missing.length > 0 ? responding : [])
-    .flatMap(talosMessagesOf)
+    .flatMap(listTalosMessages)
     .findLast(({ text }) => text === 'campaign failure');
   const isUnknown =
     responding.length === 0 || error !== null || (missing.length > 0 && responding.length < controlPlanes.length);

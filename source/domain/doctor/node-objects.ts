@@ -1,5 +1,5 @@
 import { minuteMs } from '../duration.ts';
-import { isMachineOf, type KubernetesMachine } from '../kubernetes-nodes.ts';
+import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isSilent } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -36,7 +36,7 @@ export function lostNodeFindings(
   if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
     .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minuteMs)
-    .filter((machine) => !diagnosedNodes.some(({ node }) => isMachineOf(node, machine)))
+    .filter((machine) => !diagnosedNodes.some(({ node }) => isSameKubernetesNode(node, machine)))
     .map(({ name, changedAt = null }) => ({
       name: 'lost-node',
       key: `lost-node:${name}`,

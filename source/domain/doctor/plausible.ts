@@ -2,9 +2,9 @@ import { hourMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { type DoctorFinding, isFailure } from './finding.ts';
 
-const quotesOf = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
+const joinEvidenceText = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
 
-const serviceOf = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
+const getServiceId = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
 
 /** Go's resolver starts each of its errors with "lookup NAME". */
 const failedLookup = /\blookup [\w.-]+(?: on \S+)?: /;
@@ -13,7 +13,7 @@ const registryResponded = /\b40[134]\b|NotFound|unauthorized|denied|x509/i;
 
 /** A DNS failure only explains problems that involve a name lookup. */
 function needsDns(effect: DoctorFinding): boolean {
-  const quotes = quotesOf(effect);
+  const quotes = joinEvidenceText(effect);
   if (effect.name === 'image-pull' && !registryResponded.test(quotes)) return true;
   return effect.key === 'clock:sync' || failedLookup.test(quotes);
 }
@@ -24,7 +24,7 @@ const isOfEtcd = ({ name, key }: DoctorFinding): boolean =>
   name.startsWith('etcd-') || key === 'service:etcd' || key === 'etcd:unknown';
 
 function needsEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
-  if (![null, 'etcd', 'trustd'].includes(serviceOf(effect))) return false;
+  if (![null, 'etcd', 'trustd'].includes(getServiceId(effect))) return false;
   // Without a quorum, etcd waits. It does not crash.
   return name !== 'etcd-quorum' || !isOfEtcd(effect) || !isFailure(effect);
 }
@@ -36,10 +36,10 @@ function needsController(effect: DoctorFinding, { key }: DoctorFinding): boolean
   return !isOfEtcd(effect) || !key.startsWith('controller:k8s.');
 }
 
-const canFollowStop = (effect: DoctorFinding): boolean => serviceOf(effect) === null || !isFailure(effect);
+const canFollowStop = (effect: DoctorFinding): boolean => getServiceId(effect) === null || !isFailure(effect);
 
 function isOfItsKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
-  const isService = serviceOf(effect) !== null;
+  const isService = getServiceId(effect) !== null;
   if (cause.name === 'dns') return needsDns(effect);
   if (cause.name === 'controller') return needsController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
@@ -49,10 +49,10 @@ function isOfItsKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.
   if (cause.name === 'image-pull' && cause.node === null) return !isService && !isOfEtcd(effect);
   if (isService && (cause.name === 'service' || cause.name === 'extension')) {
-    return quotesOf(effect).includes(`"${serviceOf(cause)}"`);
+    return joinEvidenceText(effect).includes(`"${getServiceId(cause)}"`);
   }
   if (cause.name.startsWith('etcd-') || cause.name === 'bootstrap') return needsEtcd(effect, cause);
-  return !isOfEtcd(effect) || !besideEtcd.includes(serviceOf(cause) ?? '');
+  return !isOfEtcd(effect) || !besideEtcd.includes(getServiceId(cause) ?? '');
 }
 
 /** A machine usually survives these incidents, so they only explain problems that started at about the same time. */

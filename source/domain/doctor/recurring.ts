@@ -14,7 +14,7 @@ const sameMs = 1000;
 const minIdleTimeoutMs = 3 * minuteMs;
 
 /** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */
-export function recurrenceOf(all: readonly number[], now: number, maxGapMs: number): Recurrence | null {
+export function findRecurrence(all: readonly number[], now: number, maxGapMs: number): Recurrence | null {
   const sorted = all.toSorted((a, b) => a - b);
   const distinct = sorted.filter((at, index) => at - (sorted[index - 1] ?? 0) >= sameMs);
   const start = distinct.findLastIndex((at, index) => at - (distinct[index - 1] ?? at) > maxGapMs);

@@ -1,21 +1,21 @@
 import type { DoctorFinding } from './finding.ts';
 
 type Same = readonly [DoctorFinding, ...DoctorFinding[]];
-type NameOf = (address: string) => string;
+type NodeNameLookup = (address: string) => string;
 
-function withoutName(text: string, node: string | null, nameOf: NameOf): string {
-  const own = node === null ? null : nameOf(node);
+function withoutName(text: string, node: string | null, getNodeName: NodeNameLookup): string {
+  const own = node === null ? null : getNodeName(node);
   return text.replace(/\w(?:[\w.-]*\w)?/g, (word) => (word === own ? '<node>' : word));
 }
 
 /** Groups findings that are one problem on several nodes, even if each text names its own node. Order is kept. */
-export function sameProblems(findings: readonly DoctorFinding[], nameOf: NameOf): readonly Same[] {
-  const idOf = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
-  const equal = Map.groupBy(findings, (one) => idOf(one, one.text));
+export function sameProblems(findings: readonly DoctorFinding[], getNodeName: NodeNameLookup): readonly Same[] {
+  const toGroupKey = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
+  const equal = Map.groupBy(findings, (one) => toGroupKey(one, one.text));
   const groups = Map.groupBy(findings, (one) => {
     // A text that several nodes share may name all of them.
-    const isShared = (equal.get(idOf(one, one.text))?.length ?? 0) > 1;
-    return idOf(one, isShared ? one.text : withoutName(one.text, one.node, nameOf));
+    const isShared = (equal.get(toGroupKey(one, one.text))?.length ?? 0) > 1;
+    return toGroupKey(one, isShared ? one.text : withoutName(one.text, one.node, getNodeName));
   });
   return [...groups.values()].flatMap(([first, ...others]): Same[] => (first ? [[first, ...others]] : []));
 }
@@ -25,19 +25,19 @@ const maxEvidenceItems = 5;
 const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
 /** Lists each item once, prefixed with its node's name unless all nodes have exactly the same item. */
-function joinedEvidence(same: Same, nameOf: NameOf): NonNullable<DoctorFinding['evidence']> {
+function joinedEvidence(same: Same, getNodeName: NodeNameLookup): NonNullable<DoctorFinding['evidence']> {
   const items = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
-  const alike = Map.groupBy(items, ({ node, text }) => withoutName(text, node, nameOf).replace(hash, ''));
+  const alike = Map.groupBy(items, ({ node, text }) => withoutName(text, node, getNodeName).replace(hash, ''));
   return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
     all.slice(0, 1).map(({ node, label, text }) => {
       const isOfAll = all.filter((one) => one.text === text).length >= same.length;
-      return { label, text: isOfAll || node === null ? text : `${nameOf(node)}: ${text}` };
+      return { label, text: isOfAll || node === null ? text : `${getNodeName(node)}: ${text}` };
     }),
   );
 }
 
 /** Returns one finding for all the nodes, with the earliest start time. */
-export function joined(same: Same, nameOf: NameOf): DoctorFinding {
+export function joined(same: Same, getNodeName: NodeNameLookup): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;
   const times = same.flatMap(({ since }) => since ?? []);
@@ -45,9 +45,9 @@ export function joined(same: Same, nameOf: NameOf): DoctorFinding {
   const isOneText = same.every(({ text }) => text === first.text);
   return {
     ...first,
-    text: isOneText ? first.text : withoutName(first.text, first.node, nameOf),
+    text: isOneText ? first.text : withoutName(first.text, first.node, getNodeName),
     ...(times.length > 0 && { since: Math.min(...times) }),
     ...(runs.size > 0 && { run: [...runs].join('\n') }),
-    evidence: joinedEvidence(same, nameOf),
+    evidence: joinedEvidence(same, getNodeName),
   };
 }

@@ -6,7 +6,7 @@ import type { NodeRecord, Service } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { DiagnosedNode, ServiceHistory } from './patient.ts';
-import { type Recurrence, recurrenceOf } from './recurring.ts';
+import { findRecurrence, type Recurrence } from './recurring.ts';
 
 type Events = ServiceHistory['events'];
 type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
@@ -68,7 +68,7 @@ const eventsInKernelLog = oncePerLog((lines: readonly string[]) => {
 });
 
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
-export function restartLoopOf(service: Service, { node, now, getDetail }: Machine): RestartLoop | null {
+export function findRestartLoop(service: Service, { node, now, getDetail }: Machine): RestartLoop | null {
   const own = getDetail('serviceHistory', service.id);
   const log = getDetail('kernelLog');
   const logged = (eventsInKernelLog(lastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
@@ -100,7 +100,7 @@ function repeatedEvent(
   const seriesIn = (events: Events, aheadMs: number): readonly Repeated[] => {
     const wanted = events.filter((event, index) => counts(event, events[index + 1]));
     const times = wanted.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
-    const series = recurrenceOf(times, now, maxExitGapMs);
+    const series = findRecurrence(times, now, maxExitGapMs);
     return series && wanted[0] ? [{ ...series, message: wanted[0].message }] : [];
   };
   const all = [
@@ -114,7 +114,7 @@ function repeatedEvent(
 const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
 /** A controller can stop and start a service forever, although it is healthy again within seconds each time. */
-export function orderlyLoopOf(service: Service, machine: Machine): Repeated | null {
+export function findStopStartLoop(service: Service, machine: Machine): Repeated | null {
   const loop = repeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
   const { node, now, getDetail, changes = [] } = machine;
@@ -131,7 +131,7 @@ export function orderlyLoopOf(service: Service, machine: Machine): Repeated | nu
 }
 
 /** Detects a service that keeps turning unhealthy without a restart. The failed check after a start is ignored. */
-export const flappingOf = (service: Service, machine: Machine): Repeated | null =>
+export const findHealthFlapping = (service: Service, machine: Machine): Repeated | null =>
   repeatedEvent(
     service,
     machine,

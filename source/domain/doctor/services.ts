@@ -1,12 +1,12 @@
 import type { FindingName } from '../finding-kinds.ts';
-import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
+import { countServices, formatLastEvent, hasServiceFailed, isDown, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
-import { checkOf, type DoctorCheck, type EvidenceLog, type FindingPlace, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type EvidenceLog, type FindingPlace, type NodeFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
-import { flappingOf, isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
+import { findHealthFlapping, findRestartLoop, findStopStartLoop, isExit, type RestartLoop } from './service-loop.ts';
 import { adviceForWait } from './service-waits.ts';
 import { findKeyErrorLines } from './witness-words.ts';
 
@@ -55,7 +55,7 @@ export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'sta
 const isExtension = (id: string): boolean => id.startsWith('ext-');
 
 /** Newer Talos versions append the last log lines to an exit event, as a quoted Go string. */
-function lastLogOf(message: string, wasKilled: boolean): string | null {
+function parseLastLogLine(message: string, wasKilled: boolean): string | null {
   const [, quoted] = / \(last log "(.*)/.exec(message) ?? [];
   const lines = (quoted ?? '')
     .replace(/"\)$/, '')
@@ -66,16 +66,16 @@ function lastLogOf(message: string, wasKilled: boolean): string | null {
 }
 
 /** Returns e.g. "exit code 1", or the reason why the process could not be started. */
-function exitOf(message: string): string {
+function describeExit(message: string): string {
   if (message.startsWith('Runner ')) return 'exit code 0';
-  return lastEventOf({ message }).replace(/ \(last log ".*/, '');
+  return formatLastEvent({ message }).replace(/ \(last log ".*/, '');
 }
 
 /** The last line of a panic is only the bottom of its stack. */
 const withoutStack = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
 
 /** A container that could not be created wrote nothing, so its log is from an earlier run. */
-const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly EvidenceLog[] =>
+const getLastRunLogs = (name: string, exit: string, wasKilled: boolean): readonly EvidenceLog[] =>
   exit.includes('failed to create task')
     ? []
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
@@ -84,12 +84,12 @@ const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly Evi
 function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
   const { id, changedAt } = service;
   const { message } = loop ?? service;
-  const exit = exitOf(message);
+  const exit = describeExit(message);
   const known = reasons.find(({ words }) => words.test(message));
   // Other errors may have a process ID in them, and would look like a new problem each time.
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
-  const lastLog = withoutStack(lastLogOf(message, wasKilled));
+  const lastLog = withoutStack(parseLastLogLine(message, wasKilled));
   const settings = isExtension(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';
   return {
     name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),
@@ -99,7 +99,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
     next: known?.next ?? `Talos restarts it automatically. Check its log for why it exits, and ${settings}.`,
     opens: { log: id },
-    evidenceLogs: lastRunOf(id, exit, wasKilled),
+    evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
     evidence: [
       ...(lastLog === null ? [] : [{ label: 'last line', text: lastLog }]),
@@ -188,7 +188,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFind
 
 function flappingFindings(service: Service, machine: Machine): readonly NodeFinding[] {
   const { id } = service;
-  const flaps = service.state === 'Running' ? flappingOf(service, machine) : null;
+  const flaps = service.state === 'Running' ? findHealthFlapping(service, machine) : null;
   if (!flaps) return [];
   return [
     {
@@ -206,16 +206,16 @@ function flappingFindings(service: Service, machine: Machine): readonly NodeFind
 }
 
 function serviceFindings(service: Service, machine: Machine): readonly NodeFinding[] {
-  const loop = restartLoopOf(service, machine);
+  const loop = findRestartLoop(service, machine);
   if (loop || isExit(service)) return [exitFinding(service, loop)];
-  const orderly = orderlyLoopOf(service, machine);
+  const orderly = findStopStartLoop(service, machine);
   if (orderly) return [orderlyFinding(service, orderly)];
   if (isDown(service)) return [downFinding(service, machine)];
   return flappingFindings(service, machine);
 }
 
 export const examineServices = (machine: Machine): DoctorCheck =>
-  checkOf(machine.node, {
+  buildNodeCheck(machine.node, {
     name: 'services',
     command: 'service',
     loaded: machine.node.facts.services,

@@ -1,4 +1,4 @@
-import { apiServerProblemOf } from '../api-server.ts';
+import { getApiServerProblem } from '../api-server.ts';
 import { minuteMs } from '../duration.ts';
 import { type FindingName, findingKinds, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
@@ -53,7 +53,7 @@ function hasPodFailed(
   const pod = lastValue(getDetail('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
   const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
   if (code !== 0 && ranMs < restartsMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
-  const server = name === 'kube-apiserver' ? apiServerProblemOf(node) : null;
+  const server = name === 'kube-apiserver' ? getApiServerProblem(node) : null;
   if (server?.kind === 'restarting') return true;
   if (server === null || server.kind === 'unread') return false;
   return transition === 'reconfigured'
@@ -93,7 +93,7 @@ const isBeingRestarted = ({ node, now }: DiagnosedNode, changes: readonly PastCh
       at > (bootedAt(node) ?? 0),
   );
 
-function transitionOf(
+function detectTransition(
   diagnosed: DiagnosedNode,
   own: readonly DoctorFinding[],
   changes: readonly PastChange[],
@@ -135,7 +135,7 @@ export function withoutStarts(
   const moving = new Map(
     diagnosedNodes.flatMap((diagnosed) => {
       const { address } = diagnosed.node;
-      const transition = transitionOf(diagnosed, byNode.get(address) ?? [], changes);
+      const transition = detectTransition(diagnosed, byNode.get(address) ?? [], changes);
       return transition === null ? [] : [[address, { diagnosedNode: diagnosed, transition }] as const];
     }),
   );

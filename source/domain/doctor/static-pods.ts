@@ -5,7 +5,7 @@ import { bootedAt } from '../on-the-way.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 import { counted } from '../words.ts';
 import { apiServerCheck, apiServerKey } from './api-server.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import {
   aboutPod,
@@ -18,7 +18,7 @@ import {
 } from './pod-failure.ts';
 
 /** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */
-export const componentOf = (id: string): string | undefined =>
+export const getControlPlaneComponent = (id: string): string | undefined =>
   staticPods.find((name) => id.startsWith(`kube-system/${name}-`));
 
 function isInLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
@@ -27,8 +27,9 @@ function isInLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | '
 }
 
 /** The scheduler and controller manager exit a few times while they wait for the API server, so they get more tries. */
-const failureOf = (id: string, diagnosed: DiagnosedNode) =>
-  crashesInLog(id, diagnosed) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) && ({ hasFailed: true } as const);
+const getCrashFailureFields = (id: string, diagnosed: DiagnosedNode) =>
+  crashesInLog(id, diagnosed) >= (getControlPlaneComponent(id) === 'kube-apiserver' ? 3 : 5) &&
+  ({ hasFailed: true } as const);
 
 function podFinding(
   pod: PodFailure & Partial<StaticPod>,
@@ -37,7 +38,7 @@ function podFinding(
 ): NodeFinding {
   const { node, now } = diagnosed;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
-  const container = componentOf(id);
+  const container = getControlPlaneComponent(id);
   // The node name is removed so that the same problem on several nodes is reported once.
   const name = container ?? id.replace(/^kube-system\//, '').replace(`-${nodeName(node)}`, '');
   const hasCrashed =
@@ -52,7 +53,7 @@ function podFinding(
     key: `static-pod:${name}`,
     // These components exit whenever they lose their lease, and another control plane then takes over.
     gravity: isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
-    ...failureOf(id, diagnosed),
+    ...getCrashFailureFields(id, diagnosed),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
     since: isReady ? null : toOurClock(node, changedAt),
     evidence: about.evidence.length > 0 ? about.evidence : conditions,
@@ -77,20 +78,21 @@ const none: NodeFinding = {
 
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
 function unreported(diagnosed: DiagnosedNode, containers: readonly Container[]): readonly NodeFinding[] {
-  const own = containers.filter(({ id }) => componentOf(id) !== undefined);
+  const own = containers.filter(({ id }) => getControlPlaneComponent(id) !== undefined);
   if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, diagnosed, own));
   return diagnosed.getDetail('pods').status === 'failed' ? [] : [none];
 }
 
 /** Adds the pod's last exit and logs to an API server finding from the live view. */
 function withPod(finding: DoctorFinding, diagnosed: DiagnosedNode, containers: readonly Container[]): DoctorFinding {
-  const isServer = ({ id }: { readonly id: string }): boolean => componentOf(id) === 'kube-apiserver';
+  const isServer = ({ id }: { readonly id: string }): boolean => getControlPlaneComponent(id) === 'kube-apiserver';
   const listed = containers.find(isServer);
   const pod =
     lastValue(diagnosed.getDetail('staticPods'))?.find(isServer) ??
     (listed && { id: containerParts(listed.id).pod, restarts: null });
   if (!pod) {
-    const hasNone = diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => componentOf(id));
+    const hasNone =
+      diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => getControlPlaneComponent(id));
     // Without static pods, there is no API server log to check.
     return hasNone ? { ...finding, ...none, key: finding.key } : finding;
   }
@@ -98,7 +100,7 @@ function withPod(finding: DoctorFinding, diagnosed: DiagnosedNode, containers: r
   const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
   const { next, ...about } = aboutPod({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
   const since = 'isReady' in pod && !pod.isReady ? toOurClock(diagnosed.node, pod.changedAt) : null;
-  return { ...finding, ...about, ...failureOf(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
+  return { ...finding, ...about, ...getCrashFailureFields(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
 }
 
 export function staticPodsCheck(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
@@ -124,7 +126,7 @@ export function staticPodsCheck(diagnosed: DiagnosedNode): readonly DoctorCheck[
   }
   return [
     ...server,
-    checkOf(node, {
+    buildNodeCheck(node, {
       name: 'static pods',
       command: 'get staticpodstatus',
       loaded: getDetail('staticPods'),

@@ -2,7 +2,7 @@ import { timeSince } from '../age.ts';
 import { talosTuiLine } from '../command-line.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
-import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { lastValue } from '../loaded.ts';
 import { failedBootAdvice, nextTimeAdvice } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
@@ -100,7 +100,7 @@ export function rebootFindings(
   changes: readonly PastChange[],
 ): readonly DoctorFinding[] {
   const { node, now } = diagnosed;
-  const name = `Node/${kubernetesNameOf(node)}`;
+  const name = `Node/${getKubernetesName(node)}`;
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);
   // The message contains the boot ID, so it identifies the boot.
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));

@@ -1,10 +1,10 @@
 import { bytesText } from '../bytes.ts';
 import { type DiskHealth, isNeverThere, isTroubled, type VolumeStatus } from '../disks.ts';
-import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { type FileSystem, listFileSystems } from '../file-systems.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { counted } from '../words.ts';
-import { checkOf, type DoctorCheck, type NodeFinding, toOurClock } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type NodeFinding, toOurClock } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
 import { isEnding } from './machine.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -39,12 +39,12 @@ function fullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
 }
 
 export const fileSystemsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'file systems',
     command: 'mounts',
     loaded: getDetail('mounts'),
-    findings: (mounts) => fileSystemsOf(mounts).flatMap(fullFindings),
-    fine: (mounts) => `${counted(fileSystemsOf(mounts).length, 'file system')} with free space`,
+    findings: (mounts) => listFileSystems(mounts).flatMap(fullFindings),
+    fine: (mounts) => `${counted(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 
 /** The patterns match errors from Talos' volume manager. The first match wins. */
@@ -93,7 +93,7 @@ const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): bo
   phase === 'closed' && error === null && isEnding(node);
 
 export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
-  checkOf(node, {
+  buildNodeCheck(node, {
     name: 'volumes',
     command: 'get volumestatus',
     loaded: getDetail('volumes'),
@@ -108,7 +108,7 @@ export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
 export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const loaded = diagnosed.getDetail('diskHealth');
   // Talos reports no SMART status before version 1.15.
-  if (errorOf(loaded)?.kind === 'unimplemented') return [];
+  if (getLoadError(loaded)?.kind === 'unimplemented') return [];
   const failing = ({ id, message }: DiskHealth): NodeFinding => {
     const disk = diskFinder(diagnosed, [])(id);
     return {
@@ -123,7 +123,7 @@ export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck
     };
   };
   return [
-    checkOf(diagnosed.node, {
+    buildNodeCheck(diagnosed.node, {
       name: 'disk health',
       command: 'get smartstatuses',
       loaded,

@@ -3,8 +3,8 @@ import type { DoctorFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { exitText, isBetweenCrashes } from './pod-failure.ts';
-import { componentOf } from './static-pods.ts';
-import { isSystemPod, keepsExiting, podStartMs, servesNode, workloadOf } from './system-pods.ts';
+import { getControlPlaneComponent } from './static-pods.ts';
+import { getWorkloadName, isSystemPod, keepsExiting, podStartMs, servesNode } from './system-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
 type State = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
@@ -34,21 +34,21 @@ const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough fr
 /** Of the many reasons why a container may fail to start, only this one is caused by its image. */
 const lacksProgram = /\bexec: /;
 
-const idOf = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
+const getPodId = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
 /** Returns the failure state of a pod whose containers have started, or null if it is not failing. */
-function failureOf(pod: NonNullable<PodWarning['pod']>, now: number): State | null {
+function getStartedPodState(pod: NonNullable<PodWarning['pod']>, now: number): State | null {
   const { id, isReady, running, lastExit } = pod;
   if (isBetweenCrashes(pod, now) || (!isReady && !running && keepsExiting(pod))) return 'crashing';
   const isLate = !isReady && (running ? now - running.since >= podStartMs : (lastExit?.code ?? 0) !== 0);
-  return isLate && !componentOf(id) ? 'not ready' : null;
+  return isLate && !getControlPlaneComponent(id) ? 'not ready' : null;
 }
 
-function stateOf(warning: PodWarning, now: number): State | null {
+function getStuckState(warning: PodWarning, now: number): State | null {
   const { pod, held, reason, at } = warning;
   // Image pull errors and system pods have their own findings.
   if (/Image/.test(reason)) return null;
-  const failure = pod ? failureOf(pod, now) : null;
+  const failure = pod ? getStartedPodState(pod, now) : null;
   if (failure !== 'crashing' && (at === null || now - at < podStartMs)) return null;
   if (failure) return servesNode(warning) ? null : failure;
   if (held) return `stuck in ${held.state}`;
@@ -62,7 +62,7 @@ const needsMachine = ({ pod, held, isDaemon }: PodWarning, message: string): boo
   lacksDevice.test(message) ||
   (isDaemon === true && held !== undefined);
 
-function statusOf({ pod, message }: PodWarning, state: State): string {
+function describePodStatus({ pod, message }: PodWarning, state: State): string {
   if (state === 'not ready' && pod?.running) return 'it is running, but fails its readiness probe';
   return pod?.lastExit ? (pod.lastExit.startError ?? exitText(pod)) : (pod?.waiting ?? message);
 }
@@ -70,7 +70,7 @@ function statusOf({ pod, message }: PodWarning, state: State): string {
 function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly StuckPod[] {
   const byPod = Map.groupBy(
     warnings.filter(({ object }) => object.startsWith('Pod/')),
-    idOf,
+    getPodId,
   );
   return [...byPod].flatMap(([id, all]): readonly StuckPod[] => {
     const event = all
@@ -80,13 +80,13 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
     // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
     const waits = (one: PodWarning): PodWarning =>
       event && isOfPlatform(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
-    const own = all.find((one) => stateOf(waits(one), now));
-    const state = own && stateOf(waits(own), now);
+    const own = all.find((one) => getStuckState(waits(one), now));
+    const state = own && getStuckState(waits(own), now);
     if (!own || !state) return [];
     const { pod, held, at } = own;
     const lastEvent = state === 'crashing' ? undefined : event;
     const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
-    const message = cleanMessage(`${lastEvent?.message ?? statusOf(own, state)}${runtime}`);
+    const message = cleanMessage(`${lastEvent?.message ?? describePodStatus(own, state)}${runtime}`);
     return [
       {
         id,
@@ -96,7 +96,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
         reason: lastEvent?.reason ?? '',
         message,
         isOfMachine: needsMachine(own, message),
-        isApplication: !own.isDaemon && !isSystemPod(id) && !componentOf(id),
+        isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
       },
     ];
   });
@@ -108,7 +108,7 @@ const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>)
   !/(?:configmap|secret) "/.test(message);
 
 function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
-  const workloads = new Set(pods.map(({ id }) => workloadOf(id).replace(/-\d+$/, ''))).size;
+  const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;
   if (pods.some(({ isOfMachine }) => isOfMachine)) return true;
   if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
   if (!runs(state)) return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
@@ -129,7 +129,7 @@ function adviceFor({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
   };
 }
 
-function findingOf(same: readonly StuckPod[], key: string): readonly DoctorFinding[] {
+function podGroupFindings(same: readonly StuckPod[], key: string): readonly DoctorFinding[] {
   const name = same[0] && isOfCluster(same, same[0].state) ? 'pods' : 'application';
   const pods = name === 'pods' ? same : same.filter(({ isApplication }) => isApplication);
   const [first] = pods;
@@ -142,7 +142,7 @@ function findingOf(same: readonly StuckPod[], key: string): readonly DoctorFindi
     {
       name,
       key: `${name}:${key}`,
-      subject: [...new Set(pods.map((one) => workloadOf(one.id)))].toSorted().join(),
+      subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
       node: null,
       gravity: 'warning',
       text: `${subject} ${state}${reason && `: ${reason}`}`,
@@ -168,7 +168,7 @@ export function stuckPodFindings(
   // Unready pods come last, because they often just wait for a pod that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
   return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, same]) =>
-    findingOf(same, key),
+    podGroupFindings(same, key),
   );
 }
 

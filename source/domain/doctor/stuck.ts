@@ -3,7 +3,7 @@ import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isFrom } from '../minors.ts';
 import { freshBoot } from '../on-the-way.ts';
-import { cleanError, talosMessagesOf } from './complaint-log.ts';
+import { cleanError, listTalosMessages } from './complaint-log.ts';
 import { type NodeFinding, toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
@@ -40,11 +40,11 @@ function lastPhaseAt(log: readonly string[]): number | null {
   return phase && /(?:reboot|shutdown) sequence: \d/.test(sequence) ? readLine(phase, 0).time : null;
 }
 
-function evidenceOf(task: OpenTask | null, { node, getDetail }: Machine): NonNullable<NodeFinding['evidence']> {
+function collectEvidence(task: OpenTask | null, { node, getDetail }: Machine): NonNullable<NodeFinding['evidence']> {
   const log = lastValue(getDetail('kernelLog')) ?? [];
   const from = toOurClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // The task waits for work that a volume controller does, so that controller's error is relevant.
-  const failure = talosMessagesOf({ node, getDetail }).findLast(
+  const failure = listTalosMessages({ node, getDetail }).findLast(
     ({ at, controller, error }) => at >= from && error !== '' && controller?.startsWith('block.'),
   );
   const blocked = log.findLast((line) => line.includes('blocked for more than'));
@@ -119,7 +119,7 @@ export function stuckEnding(machine: Machine): NodeFinding | null {
     ...adviceFor(machine, stage, task),
     opens: { tab: 'events' },
     since,
-    evidence: evidenceOf(task, machine),
+    evidence: collectEvidence(task, machine),
   };
 }
 
@@ -139,6 +139,6 @@ export function stuckBoot(machine: Machine): NodeFinding | null {
     next: hintFor(task),
     opens: { tab: 'events' },
     since,
-    evidence: evidenceOf(task, machine),
+    evidence: collectEvidence(task, machine),
   };
 }

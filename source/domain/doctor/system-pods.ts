@@ -1,10 +1,10 @@
-import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { DiagnosedNode } from './patient.ts';
 import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
-import { componentOf } from './static-pods.ts';
+import { getControlPlaneComponent } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
 /** Matches the CNI and kube-proxy, without which no other pod on the node works. */
@@ -20,7 +20,7 @@ const platform =
 /** Only the logs of system pods are read, because those of the user's own pods may hold secrets. */
 export const isSystemPod = (id: string): boolean => {
   const [namespace = ''] = id.split('/');
-  return (platform.test(namespace) || network.test(namespace)) && componentOf(id) === undefined;
+  return (platform.test(namespace) || network.test(namespace)) && getControlPlaneComponent(id) === undefined;
 };
 
 /** A DaemonSet pod serves its node regardless of its namespace. */
@@ -28,7 +28,7 @@ export const servesNode = ({ pod, isDaemon }: PodWarning): boolean =>
   pod !== undefined && (isDaemon === true || isSystemPod(pod.id));
 
 /** Turns "kube-system/coredns-97b497d9-c5twl" into "coredns". A ReplicaSet's hash has no vowels. */
-export const workloadOf = (id: string): string =>
+export const getWorkloadName = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
 
 export const podStartMs = 5 * 60_000;
@@ -45,7 +45,7 @@ interface Failing {
 export const keepsExiting = ({ restarts, lastExit }: PodFailure): boolean =>
   (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < longRunMs;
 
-function failingOf(
+function toFailingPods(
   { pod, at, reason, namespace, object }: PodWarning,
   all: readonly PodWarning[],
   now: number,
@@ -74,7 +74,7 @@ function findingsOfNode(diagnosed: DiagnosedNode, reported: readonly Failing[]):
   const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))
     .map((pod): Failing => ({ pod, hasCrashed: true, since: null }));
-  return [...Map.groupBy([...reported, ...exited], ({ pod }) => workloadOf(pod.id))].flatMap(([workload, same]) =>
+  return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, same]) =>
     same.slice(0, 1).map(
       ({ pod, hasCrashed, since, event }): DoctorFinding => ({
         ...aboutPod(pod, containers, hasCrashed),
@@ -101,7 +101,7 @@ export function systemPodChecks(
   const byNode = Map.groupBy(all.filter(servesNode), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node, now } = diagnosed;
-    const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) => failingOf(one, all, now));
+    const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) => toFailingPods(one, all, now));
     const findings = node.contact.state === 'answering' ? findingsOfNode(diagnosed, reported) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });

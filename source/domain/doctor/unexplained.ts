@@ -1,11 +1,11 @@
 import { isApiDown, noApiServer } from '../api-server.ts';
-import { etcdServiceOf } from '../bootstrap.ts';
+import { getEtcdService } from '../bootstrap.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { unknownEtcd } from '../etcd-words.ts';
 import { hasServiceFailed, isDown, nodeAssessment } from '../health.ts';
-import { errorOf, type Loaded } from '../loaded.ts';
+import { getLoadError, type Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 import { counted } from '../words.ts';
 import { listEtcdMemberProblems } from './etcd.ts';
 import type { DoctorFinding } from './finding.ts';
@@ -23,7 +23,7 @@ interface LiveView {
 export const tryAgain =
   'Try again. If the error persists, check whether this computer, the endpoint or the node is too busy.';
 
-const addressesOf = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
+const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
 
 export const isAwaited = (node: NodeRecord): boolean =>
   !isSilent(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
@@ -52,16 +52,16 @@ function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): r
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
   if (planes.every(isSilent) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null)) return [];
   const down = planes.flatMap((node) => {
-    const service = isSilent(node) ? undefined : etcdServiceOf(node);
+    const service = isSilent(node) ? undefined : getEtcdService(node);
     return service && isDown(service) ? [service] : [];
   });
   const voters = etcd.memberCount ?? (isPart ? null : planes.length);
-  const isLost = voters !== null && down.some(hasServiceFailed) && !quorumOf(voters, voters - down.length).held;
+  const isLost = voters !== null && down.some(hasServiceFailed) && !computeQuorum(voters, voters - down.length).held;
   const common = {
     node: null,
     gravity: 'bad',
     opens: { tab: 'etcd' },
-    concerns: addressesOf(planes),
+    concerns: listAddresses(planes),
   } as const;
   return [
     isLost
@@ -111,13 +111,13 @@ function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly N
     key: 'api-down',
     node: null,
     opens: { tab: 'containers' },
-    concerns: addressesOf(planes),
+    concerns: listAddresses(planes),
   } as const;
   if (planes.length > 0 && isApiDown(nodes, etcd)) {
     const next = 'Check the kube-apiserver log on each control plane.';
     return [{ ...common, gravity: 'bad', text: noApiServer, next }];
   }
-  const error = errorOf(machines);
+  const error = getLoadError(machines);
   // A timeout proves nothing, because many firewalls let only the Talos API through.
   if (error?.kind !== 'refused' && error?.kind !== 'unavailable') return [];
   // The live view lists the nodes rarely, so wait for the doctor's own request before trusting one failure.

@@ -44,7 +44,7 @@ export function parseEvidenceLine(text: string, near: number): LogLine {
 }
 
 /** Returns the message, its error and a few short fields. */
-export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
+export function formatLogQuote({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
   const fields = [...rest.slice(0, maxLengths.input).matchAll(field)].map(([, key = '', value = '']) => ({
     key,
     value: fieldValue(value),
@@ -61,4 +61,4 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
 }
 
 /** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
-export const cleanLine = (text: string): string => quoteOf(parseEvidenceLine(text, 0));
+export const cleanLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));

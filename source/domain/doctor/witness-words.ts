@@ -1,6 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import { isHarmlessIn } from './harmless.ts';
-import { bodyOfLine, goPanic, parseEvidenceLine, quoteOf } from './witness-line.ts';
+import { bodyOfLine, formatLogQuote, goPanic, parseEvidenceLine } from './witness-line.ts';
 
 /** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
 export interface Hearing {
@@ -56,14 +56,14 @@ export function joinValues(lines: readonly string[]): readonly string[] {
 }
 
 /** Parses a log, leaving out stack traces and API requests. */
-function statementsOf(lines: readonly string[], now: number): readonly Statement[] {
+function parseLogEntries(lines: readonly string[], now: number): readonly Statement[] {
   let at: number | null = null;
   return joinValues(lines).flatMap((line): readonly Statement[] => {
     const body = bodyOfLine(line);
     const read = parseEvidenceLine(line, now);
     at = read.time ?? at;
     if (usage.test(body)) return [{ text: '', at, weight: 'usage' }];
-    const text = stack.test(body) || request.test(body) ? '' : quoteOf(read);
+    const text = stack.test(body) || request.test(body) ? '' : formatLogQuote(read);
     const weight = read.level === 0 && errorKeywordPattern.test(text) ? 'error' : weights[read.level];
     return text === '' ? [] : [{ text, at, weight }];
   });
@@ -90,7 +90,7 @@ const parsed = new WeakMap<readonly string[], readonly Statement[]>();
 function statementsIn(lines: readonly string[], now: number): readonly Statement[] {
   const statements =
     parsed.get(lines) ??
-    withoutUsage(statementsOf(lines, now))
+    withoutUsage(parseLogEntries(lines, now))
       .filter(isNew)
       .filter(
         ({ text, weight }) =>
@@ -107,12 +107,12 @@ const togetherMs = 2 * minuteMs;
 const lastLines = 5;
 
 const isError = ({ weight }: Statement): boolean => weight === 'fatal' || weight === 'error';
-const shapeOf = ({ text }: Statement): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
+const getMessageTemplate = ({ text }: Statement): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
 
 /** Returns the last entry of each message template, sorted by frequency and then by recency. */
 function byFrequency(statements: readonly Statement[]): readonly Statement[] {
   const newest = statements.at(-1)?.at ?? 0;
-  return [...Map.groupBy(statements.toReversed(), shapeOf).values()]
+  return [...Map.groupBy(statements.toReversed(), getMessageTemplate).values()]
     .toSorted((a, b) => b.length - a.length)
     .flatMap(([last]) => (last && newest - (last.at ?? newest) <= togetherMs ? [last] : []));
 }
@@ -143,5 +143,5 @@ export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): r
     ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && errorKeywordPattern.test(text))),
   ];
   const best = errors.length > 0 ? errors : others.slice(0, 1);
-  return [...Map.groupBy(best, shapeOf).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);
+  return [...Map.groupBy(best, getMessageTemplate).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);
 }

@@ -30,7 +30,7 @@ function readErrorLines(
   return lines ? findKeyErrorLines(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
 }
 
-const labelOf = ({ kind, name }: EvidenceLog): string => (kind === 'service' ? `${name} log` : 'log');
+const getLogLabel = ({ kind, name }: EvidenceLog): string => (kind === 'service' ? `${name} log` : 'log');
 
 function quoted(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
   const { evidence = [] } = finding;
@@ -40,11 +40,11 @@ function quoted(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
     if (errorLines.length === 0) continue;
     const quotes = errorLines
       .filter((text) => !evidence.some((one) => one.text.includes(text)))
-      .map((text) => ({ label: labelOf(witness), text }));
+      .map((text) => ({ label: getLogLabel(witness), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
   }
   const read = logs.find(({ kind, name, about }) => !about && diagnosed.getDetail(parts[kind], name).status === 'ok');
-  return read ? { ...finding, cleanLog: labelOf(read) } : finding;
+  return read ? { ...finding, cleanLog: getLogLabel(read) } : finding;
 }
 
 /** Adds the key error lines of a log as the first evidence of each finding. */

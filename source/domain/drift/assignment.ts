@@ -26,7 +26,7 @@ export interface Assignments {
 export const isGuessed = ({ by }: Assignment): boolean =>
   by.kind === 'nodes' || by.kind === 'similar name' || by.kind === 'nothing';
 
-export const patchAnswersOf = (patches: readonly Assignment[]): PatchAnswers =>
+export const toNodesByPatch = (patches: readonly Assignment[]): PatchAnswers =>
   Object.fromEntries(patches.map(({ file, nodes }) => [file, nodes]));
 
 const groups = { all: 'all nodes', controlplane: 'control planes', worker: 'workers' } as const;

@@ -3,7 +3,7 @@ import { fieldsOfKind, type KnownField } from '../tabs/known-fields.ts';
 import { hiddenMark, shownField } from '../tabs/secrets.ts';
 import type { ConfigurationDocument, Difference, KeyStep } from './difference.ts';
 import { pairEntries } from './layers.ts';
-import { isOpenValue, isSameValue, type PublicKeyOf } from './open-values.ts';
+import { isOpenValue, isSameValue, type PublicKeyGetter } from './open-values.ts';
 
 /**
  * Talos uses these values for missing fields, so writing them out changes nothing. Defaults that are false, empty or
@@ -57,10 +57,10 @@ interface Place {
   readonly holder: { readonly field: KnownField; readonly key: string };
   /** For a list entry, this holds its value on both sides, with secrets hidden. */
   readonly entry: { readonly folder: unknown; readonly node: unknown } | null;
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
 }
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [value]);
+const toArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [value]);
 
 const unknownField: KnownField = { rule: 'secret', fields: null };
 
@@ -118,7 +118,7 @@ function differInLists(folder: readonly unknown[], node: readonly unknown[], pla
   if (pairs.length === 0) return [];
   const { field, key } = place.holder;
   // Secrets are hidden across the whole list, because an argument may be secret due to the one before it.
-  const [here, there] = [folder, node].map((list) => listOf(shownField(field, key, list)));
+  const [here, there] = [folder, node].map((list) => toArray(shownField(field, key, list)));
   return pairs.flatMap(({ label, folder: one, node: other }) => {
     const entry = { folder: here?.[one?.index ?? -1], node: there?.[other?.index ?? -1] };
     const inside = { ...place, path: [...place.path, { label, index: one?.index ?? null }], entry };
@@ -146,11 +146,11 @@ function differ(folder: unknown, node: unknown, place: Place): readonly Differen
   if (folder === undefined || folder === null) return missing(node, place, false);
   if (node === undefined || node === null) return missing(folder, place, true);
   if (isFields(folder) || isFields(node)) return [differenceAt(place, folder, node)];
-  if (Array.isArray(folder) || Array.isArray(node)) return differInLists(listOf(folder), listOf(node), place);
+  if (Array.isArray(folder) || Array.isArray(node)) return differInLists(toArray(folder), toArray(node), place);
   return [differenceAt(place, folder, node)];
 }
 
-const keyOf = ({ kind, name }: ConfigurationDocument): string => `${kind} ${name ?? ''}`;
+const getDocumentKey = ({ kind, name }: ConfigurationDocument): string => `${kind} ${name ?? ''}`;
 
 /**
  * Returns the differences in meaning between the folder's and the node's configuration. It ignores order, comments,
@@ -159,10 +159,10 @@ const keyOf = ({ kind, name }: ConfigurationDocument): string => `${kind} ${name
 export function compareConfigurations(
   folder: readonly ConfigurationDocument[],
   node: readonly ConfigurationDocument[],
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
 ): readonly Difference[] {
-  const [here, there] = [folder, node].map((documents) => new Map(documents.map((one) => [keyOf(one), one])));
-  const keys = [...new Set([...folder, ...node].map(keyOf))];
+  const [here, there] = [folder, node].map((documents) => new Map(documents.map((one) => [getDocumentKey(one), one])));
+  const keys = [...new Set([...folder, ...node].map(getDocumentKey))];
   return keys.flatMap((key) => {
     const [one, other] = [here?.get(key), there?.get(key)];
     const document = one ?? other;

@@ -51,11 +51,11 @@ interface NoPatch {
   readonly why: string;
 }
 
-const headOf = ({ kind, name }: Difference): Patch =>
+const getDocumentHeader = ({ kind, name }: Difference): Patch =>
   kind === 'v1alpha1' ? {} : { apiVersion: 'v1alpha1', kind, ...(name === null ? {} : { name }) };
 
 /** Builds the patch that makes the node match the folder. Secrets and node-only list entries need an editor. */
-export function fixOf(difference: Difference): Patch | NoPatch {
+export function buildFixPatch(difference: Difference): Patch | NoPatch {
   const { kind, path, folder, isSecret } = difference;
   if (kind === 'running') return { why: 'an upgrade changes this, not a patch' };
   if (isSecret) return { why: 'this is a secret: apply the configuration of the folder instead' };
@@ -68,13 +68,13 @@ export function fixOf(difference: Difference): Patch | NoPatch {
     return { why: 'talosctl appends to lists: apply the configuration of the folder instead' };
   }
   if (path.length === 0) {
-    return folder === undefined ? { ...headOf(difference), $patch: 'delete' } : (folder as Patch);
+    return folder === undefined ? { ...getDocumentHeader(difference), $patch: 'delete' } : (folder as Patch);
   }
   const names = steps.filter((step) => step !== null);
   const value = listAt === -1 ? folder : [folder];
   const innermost: unknown = folder === undefined ? { $patch: 'delete' } : value;
   const body = names.reduceRight<unknown>((inner, name) => ({ [name]: inner }), innermost) as Patch;
-  return { ...headOf(difference), ...body };
+  return { ...getDocumentHeader(difference), ...body };
 }
 
 /**

@@ -65,7 +65,7 @@ export interface FolderConfiguration extends FolderEntry {
   /** The location where the configuration starts, if it is one of the entries in a file. */
   readonly place?: FolderPlace;
   /** Returns the location that a difference comes from, or null if that is unknown. */
-  readonly placeOf?: (difference: Difference) => FolderPlace | null;
+  readonly locate?: (difference: Difference) => FolderPlace | null;
 }
 
 /** A detail line belongs to the heading above it. */

@@ -13,9 +13,9 @@ export function valueAt(
   );
 }
 
-const textOf = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const fieldOf = (value: unknown, key: string): unknown =>
+const asNonEmptyString = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
+const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const getField = (value: unknown, key: string): unknown =>
   typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined;
 
 /** The non-secret information that a configuration gives about its machine and its cluster. */
@@ -28,31 +28,31 @@ export interface ConfigurationFacts {
   readonly kubeletImage: string | null;
 }
 
-function addressesOf(documents: readonly ConfigurationDocument[]): readonly string[] {
-  const interfaces = listOf(valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
-  const written = interfaces.flatMap((one) => listOf(fieldOf(one, 'addresses')));
+function listStaticAddresses(documents: readonly ConfigurationDocument[]): readonly string[] {
+  const interfaces = asArray(valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
+  const written = interfaces.flatMap((one) => asArray(getField(one, 'addresses')));
   const linked = documents
     .filter(
       ({ kind }) =>
         kind.endsWith('LinkConfig') || ['LinkConfig', 'BondConfig', 'VLANConfig', 'BridgeConfig'].includes(kind),
     )
-    .flatMap(({ value }) => listOf(value.addresses).map((one) => fieldOf(one, 'address')));
+    .flatMap(({ value }) => asArray(value.addresses).map((one) => getField(one, 'address')));
   return [...written, ...linked].flatMap((one) => (typeof one === 'string' ? [one.replace(/\/\d+$/, '')] : []));
 }
 
-export function factsOf(documents: readonly ConfigurationDocument[]): ConfigurationFacts {
+export function getConfigurationFacts(documents: readonly ConfigurationDocument[]): ConfigurationFacts {
   const type = valueAt(documents, 'v1alpha1', 'machine', 'type');
   return {
     role: type === 'worker' ? 'worker' : type === 'controlplane' || type === 'init' ? 'controlplane' : null,
     hostname:
-      textOf(valueAt(documents, 'HostnameConfig', 'hostname')) ??
-      textOf(valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname')),
-    addresses: addressesOf(documents),
+      asNonEmptyString(valueAt(documents, 'HostnameConfig', 'hostname')) ??
+      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname')),
+    addresses: listStaticAddresses(documents),
     installImage:
-      textOf(valueAt(documents, 'UnattendedInstallConfig', 'installer', 'image')) ??
-      textOf(valueAt(documents, 'v1alpha1', 'machine', 'install', 'image')),
+      asNonEmptyString(valueAt(documents, 'UnattendedInstallConfig', 'installer', 'image')) ??
+      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'install', 'image')),
     kubeletImage:
-      textOf(valueAt(documents, 'KubeletConfig', 'image')) ??
-      textOf(valueAt(documents, 'v1alpha1', 'machine', 'kubelet', 'image')),
+      asNonEmptyString(valueAt(documents, 'KubeletConfig', 'image')) ??
+      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'kubelet', 'image')),
   };
 }

@@ -46,7 +46,7 @@ export function entryName(entry: unknown): string | null {
 }
 
 /** Returns the first identifying field that has a different value in every entry, or null. */
-function nameOf(entries: readonly unknown[]): string | null {
+function findUniqueField(entries: readonly unknown[]): string | null {
   const found = names.find((name) => {
     const values = entries.map((entry) => (isFields(entry) ? entry[name] : undefined));
     return (
@@ -94,15 +94,15 @@ export function pairEntries(
 ): Paired {
   const { here, there, isInOrder } = withoutSame(folder, node, isSame);
   if (here.length + there.length === 0) return { pairs: [], isReordered: !isInOrder && ordered.includes(field) };
-  const name = nameOf((here.length > 0 ? here : there).map(({ value }) => value));
+  const name = findUniqueField((here.length > 0 ? here : there).map(({ value }) => value));
   const label = ({ value, index }: Entry): string =>
     name !== null && isFields(value) && value[name] !== undefined ? String(value[name]) : String(index);
-  const named = name !== null && nameOf(there.map(({ value }) => value)) === name;
+  const named = name !== null && findUniqueField(there.map(({ value }) => value)) === name;
   // If one entry remains on each side, that entry has changed.
   const isOnePair = here.length === 1 && there.length === 1;
-  const partnerOf = (one: Entry): Entry | undefined =>
+  const findPartner = (one: Entry): Entry | undefined =>
     isOnePair ? there[0] : named ? there.find((other) => label(other) === label(one)) : undefined;
-  const pairs = here.map((one) => ({ label: label(one), folder: one, node: partnerOf(one) ?? null }));
+  const pairs = here.map((one) => ({ label: label(one), folder: one, node: findPartner(one) ?? null }));
   const alone = there.filter((other) => !pairs.some(({ node }) => node === other));
   return {
     pairs: [...pairs, ...alone.map((other) => ({ label: label(other), folder: null, node: other }))],
@@ -149,7 +149,7 @@ const merged: Readonly<Record<string, readonly string[]>> = {
 const isDeletion = (patch: unknown): patch is Fields => isFields(patch) && patch.$patch === 'delete';
 
 /** The first field of a delete directive selects the entry to delete. */
-const selectorOf = (entry: Fields): readonly [key: string, value: unknown] =>
+const getDeleteSelector = (entry: Fields): readonly [key: string, value: unknown] =>
   Object.entries(entry).find(([key]) => key !== '$patch') ?? ['', ''];
 
 const isSelected = (entry: unknown, [key, value]: readonly [key: string, value: unknown]): boolean =>
@@ -169,7 +169,7 @@ function withEntries(base: readonly unknown[], patch: readonly unknown[], place:
   const list = [...base];
   for (const entry of patch.filter((one) => !isOpenValue(one))) {
     const at = isDeletion(entry)
-      ? list.findIndex((one) => isSelected(one, selectorOf(entry)))
+      ? list.findIndex((one) => isSelected(one, getDeleteSelector(entry)))
       : entryFor(list, entry, keys);
     const isThere = at !== -1;
     if (isDeletion(entry)) list.splice(at, isThere ? 1 : 0);
@@ -278,7 +278,7 @@ export function deletionsIn(documents: Documents): readonly Deletion[] {
     if (!Array.isArray(value)) {
       return isFields(value) ? Object.entries(value).flatMap(([key, one]) => pathsIn(one, [...path, key])) : [];
     }
-    return value.filter(isDeletion).map((entry) => [...path, String(selectorOf(entry)[1])]);
+    return value.filter(isDeletion).map((entry) => [...path, String(getDeleteSelector(entry)[1])]);
   }
   return documents.flatMap(({ kind, name, value }) => pathsIn(value, []).map((path) => ({ kind, name, path })));
 }

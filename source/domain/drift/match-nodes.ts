@@ -25,7 +25,7 @@ export interface Matches<T extends FolderEntry> {
 export const firstLabel = (name: string): string => name.toLowerCase().split('.', 1)[0] ?? '';
 
 /** Turns "nodes/attic-ryzen.yaml" into "attic-ryzen". */
-const stemOf = (file: string): string =>
+const getFileStem = (file: string): string =>
   (file.split(/[\\/]/).at(-1) ?? '').replace(/\.(ya?ml|json)$/i, '').toLowerCase();
 
 const isCalled = ({ hostname }: MatchedNode, name: string): boolean =>
@@ -38,7 +38,7 @@ const isFor = (entry: FolderEntry, node: MatchedNode): boolean =>
 function isForItsPlace({ addresses, file }: FolderEntry, node: MatchedNode): boolean {
   const own = node.hostname === null ? null : firstLabel(node.hostname);
   if (addresses.length > 0) return addresses.some((one) => one === node.address || node.addresses.includes(one));
-  const stem = stemOf(file);
+  const stem = getFileStem(file);
   return own !== null && (stem === own || stem.endsWith(`-${own}`));
 }
 

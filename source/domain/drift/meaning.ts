@@ -101,7 +101,7 @@ const isWholeThing = ({ kind, path }: Located): boolean =>
  * Lists the fields that differ, e.g. "v1alpha1 machine.sysctls.vm.swappiness", without list entries. A section that
  * only one side has counts as several fields, but a whole document or entry counts as one.
  */
-export function placesOf(difference: Located): readonly string[] {
+export function listChangedFields(difference: Located): readonly string[] {
   const { kind, path, folder, node } = difference;
   const own = path.filter((step) => typeof step === 'string').join('.');
   const values = [folder, node].filter((value) => value !== undefined);
@@ -113,8 +113,8 @@ export function placesOf(difference: Located): readonly string[] {
 const latestFirst: readonly Effect[] = ['reboot', 'at once', 'upgrade'];
 
 /** Returns when the folder's value would take effect on the node. If any part needs a reboot, that wins. */
-export function effectOf(difference: Located, talosVersion: string | null): Effect {
-  const places = placesOf(difference);
+export function getEffectTiming(difference: Located, talosVersion: string | null): Effect {
+  const places = listChangedFields(difference);
   const isRemoved = difference.folder === undefined && difference.node !== undefined;
   if (isRemoved && places.some(staysUntilReboot)) return 'reboot';
   const timings = places.map((place) => effectAt(place, talosMinor(talosVersion)));
@@ -136,7 +136,7 @@ const isVersion = ({ kind, path }: Difference): boolean =>
   versioned.test(`${kind} ${path.map((step) => (typeof step === 'string' ? step : '[]')).join('.')}`);
 
 /** Returns null if the values are equal or are not versions. */
-export function behindOf(difference: Difference): 'folder' | 'node' | null {
+export function findOlderSide(difference: Difference): 'folder' | 'node' | null {
   if (!isVersion(difference)) return null;
   const { folder, node } = difference;
   const [here, there] = [versionIn(folder), versionIn(node)];
@@ -176,17 +176,17 @@ const behind = {
 } as const;
 
 /** Explains a difference in short phrases. */
-export function meaningOf(difference: Difference, talosVersion: string | null): readonly string[] {
+export function explainDifference(difference: Difference, talosVersion: string | null): readonly string[] {
   const { kind, path, folder, node } = difference;
   const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
   const subject = subjects.find(([pattern]) => pattern.test(place))?.[1];
-  const older = behindOf(difference);
+  const older = findOlderSide(difference);
   const side = folder === undefined ? 'only the node has it' : node === undefined ? 'only the folder has it' : null;
   return [
     ...(subject === undefined ? [] : [subject]),
     ...(side === null ? [] : [side]),
     ...(older === null ? [] : [behind[older]]),
-    effects[effectOf(difference, talosVersion)],
+    effects[getEffectTiming(difference, talosVersion)],
   ];
 }
 
@@ -197,6 +197,6 @@ export const isOtherSchematic = ({ kind, path }: Difference): boolean => kind ==
 
 /** Returns both versions (without "v") or schematics if an upgrade may have outdated the folder, else null. */
 export const leftBehind = (difference: Difference): { readonly from: string; readonly to: string } | null =>
-  behindOf(difference) === 'folder' || isOtherSchematic(difference)
+  findOlderSide(difference) === 'folder' || isOtherSchematic(difference)
     ? { from: withoutV(difference.folder), to: withoutV(difference.node) }
     : null;

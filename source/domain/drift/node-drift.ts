@@ -1,8 +1,8 @@
 import { parseImage, schematicIn } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
 import type { ConfigurationDocument, Difference } from './difference.ts';
-import { factsOf, valueAt } from './facts-of.ts';
-import { isOpenValue, isSameValue, type PublicKeyOf } from './open-values.ts';
+import { getConfigurationFacts, valueAt } from './facts-of.ts';
+import { isOpenValue, isSameValue, type PublicKeyGetter } from './open-values.ts';
 
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */
@@ -29,7 +29,7 @@ const marks: readonly (readonly (readonly [kind: string, ...path: string[]])[])[
 function isSameCluster(
   folder: readonly ConfigurationDocument[],
   node: readonly ConfigurationDocument[],
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
 ): boolean | null {
   const answers = marks.flatMap((places) => {
     const [one, other] = [folder, node].map((documents) =>
@@ -49,7 +49,10 @@ export interface NodeConfigurations {
 }
 
 /** Returns the configuration on disk, else the active one (before Talos 1.10), else undefined. */
-export const keptOf = ({ active, disk }: NodeConfigurations): readonly ConfigurationDocument[] | undefined =>
+export const getPersistedDocuments = ({
+  active,
+  disk,
+}: NodeConfigurations): readonly ConfigurationDocument[] | undefined =>
   disk?.documents ?? active?.documents ?? undefined;
 
 /** The versions that run on a node. Unknown ones are null. */
@@ -75,18 +78,18 @@ export interface NodeDrift {
 }
 
 /** A newer active configuration is on trial, whereas a newer one on disk is staged. */
-export const newerOf = ({
+export const inferPendingKind = ({
   active,
   disk,
 }: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): Pending =>
   (active?.updatedAt ?? 0) > (disk?.updatedAt ?? 0) ? 'trial' : 'staged';
 
 /** The active configuration and the one on disk differ while a change is staged or on trial. */
-export function pendingOf(configurations: NodeConfigurations, publicKeyOf: PublicKeyOf): Pending | null {
+export function detectPendingConfig(configurations: NodeConfigurations, publicKeyOf: PublicKeyGetter): Pending | null {
   const { active, disk } = configurations;
   if (!active?.documents || !disk?.documents) return null;
   if (compareConfigurations(disk.documents, active.documents, publicKeyOf).length === 0) return null;
-  return newerOf(configurations);
+  return inferPendingKind(configurations);
 }
 
 const runningDifference = (name: string, folder: string, node: string): Difference => ({
@@ -101,7 +104,7 @@ const runningDifference = (name: string, folder: string, node: string): Differen
 const withoutV = (version: string): string => version.replace(/^v/, '');
 
 export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersions {
-  const { installImage, kubeletImage } = factsOf(folder);
+  const { installImage, kubeletImage } = getConfigurationFacts(folder);
   const [installer, kubelet] = [installImage, kubeletImage].map((image) => (image === null ? null : parseImage(image)));
   // A custom image may have any tag.
   const tag = installer?.tag ?? '';
@@ -132,12 +135,12 @@ export function nodeDrift(
   folder: readonly ConfigurationDocument[],
   configurations: NodeConfigurations,
   running: RunningVersions,
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
   wanted: RunningVersions = wantedBy(folder),
 ): NodeDrift | null {
-  const kept = keptOf(configurations);
+  const kept = getPersistedDocuments(configurations);
   if (!kept) return null;
-  const pending = pendingOf(configurations, publicKeyOf);
+  const pending = detectPendingConfig(configurations, publicKeyOf);
   if (isSameCluster(folder, kept, publicKeyOf) === false) return { differences: [], pending, isThisCluster: false };
   const written = compareConfigurations(folder, kept, publicKeyOf);
   // The kubelet image would appear in both lists, but should be reported only once.

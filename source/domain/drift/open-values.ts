@@ -2,7 +2,7 @@ import { type Fields, isFields } from '../fields.ts';
 import type { ConfigurationDocument, KeyStep } from './difference.ts';
 
 /** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
-export type PublicKeyOf = (pem: string) => string | null;
+export type PublicKeyGetter = (pem: string) => string | null;
 
 const nanoseconds: Readonly<Record<string, number>> = {
   ns: 1,
@@ -16,7 +16,7 @@ const nanoseconds: Readonly<Record<string, number>> = {
 const durationPart = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
 
 /** Returns null if the text is not a Go duration such as "168h0m0s". */
-function durationOf(text: string): number | null {
+function parseGoDurationNs(text: string): number | null {
   if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
   return [...text.matchAll(durationPart)].reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (nanoseconds[unit] ?? Number.NaN),
@@ -27,7 +27,7 @@ function durationOf(text: string): number | null {
 const sizePattern = /^(\d+(?:\.\d+)?) ?(?:([kmgtpe])(i?)b|([kmgtpe])(i)|b)$/i;
 
 /** Parses "10 GiB", "10GiB" or "10Gi", and returns null otherwise. A lone unit letter is too ambiguous. */
-function sizeOf(text: string): number | null {
+function parseByteSize(text: string): number | null {
   const match = sizePattern.exec(text);
   if (!match) return /^\d{1,15}$/.test(text) ? Number(text) : null;
   const [, count, letter = match[4] ?? '', binary = match[5] ?? ''] = match;
@@ -36,7 +36,7 @@ function sizeOf(text: string): number | null {
 }
 
 /** Parses "0x1f" or "31". It returns null for other text and for long digit strings, which may be keys. */
-function wholeNumberOf(text: string): number | null {
+function parseInteger(text: string): number | null {
   return /^(?:0x[\da-f]{1,12}|0o[0-7]{1,16}|\d{1,15})$/i.test(text) ? Number(text) : null;
 }
 
@@ -52,21 +52,21 @@ function withoutBase64(text: string): string {
 
 const trimmed = (text: string): string => text.replace(/\r\n?/g, '\n').trim();
 
-const readings: readonly ((text: string) => number | null)[] = [wholeNumberOf, durationOf, sizeOf];
+const readings: readonly ((text: string) => number | null)[] = [parseInteger, parseGoDurationNs, parseByteSize];
 
 /**
  * Returns true if Talos treats both values alike. This covers quoted numbers, other spellings of a duration or size, a
  * key in base64 or PEM, and a certificate that was reissued for the same key.
  */
-export function isSameValue(one: unknown, other: unknown, publicKeyOf: PublicKeyOf): boolean {
+export function isSameValue(one: unknown, other: unknown, getPublicKey: PublicKeyGetter): boolean {
   const [first, second] = [String(one), String(other)];
   if (first === second) return true;
   if (readings.some((read) => read(first) !== null && read(first) === read(second))) return true;
   const [a, b] = [first, second].map((text) => trimmed(withoutBase64(text))) as [string, string];
   if (a === b) return true;
   if (!a.includes('BEGIN CERTIFICATE') || !b.includes('BEGIN CERTIFICATE')) return false;
-  const key = publicKeyOf(a);
-  return key !== null && key === publicKeyOf(b);
+  const key = getPublicKey(a);
+  return key !== null && key === getPublicKey(b);
 }
 
 /** Marks a value that the folder does not have in clear text, e.g. in a template. The node then keeps its own. */

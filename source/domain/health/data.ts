@@ -1,4 +1,4 @@
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import { makeUnreadableBlocker, storageProblem } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
 import { listed } from '../words.ts';
@@ -14,7 +14,7 @@ export const unavailableDamages = (storage: Storage): readonly Damage[] =>
 
 /** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
 export function unknownStorage(storage: Storage): readonly string[] {
-  const error = errorOf(storage);
+  const error = getLoadError(storage);
   if (error) return [makeUnreadableBlocker('storage', 'the storage', error.message).message];
   return (lastValue(storage) ?? []).flatMap((system) => {
     const problem = storageProblem(system);

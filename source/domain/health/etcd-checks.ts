@@ -1,6 +1,6 @@
 import { clusterEtcdCheck, etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
-import { remedyOf } from '../doctor/finding.ts';
+import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import { isSilent } from '../node.ts';
@@ -38,7 +38,7 @@ function memberProblemFindings(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${says}`,
         name === 'etcd-member' ? getMemberTarget(member.address, nodes) : etcdPage,
-        remedyOf(problem),
+        formatRemedyClause(problem),
       ),
     );
 }
@@ -46,7 +46,7 @@ function memberProblemFindings(
 function quorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const { error, findings } = clusterEtcdCheck(etcd);
   if (error) return [healthFinding('warning', error.message, etcdPage, error.hint)];
-  const lost = findings.map((one) => healthFinding('failed', one.text, etcdPage, remedyOf(one)));
+  const lost = findings.map((one) => healthFinding('failed', one.text, etcdPage, formatRemedyClause(one)));
   if (lost.length > 0 || etcd.members?.filter(({ learner }) => !learner).length !== 2) return lost;
   const reason = 'etcd has two members and stops if either is down';
   return [healthFinding('warning', reason, etcdPage, 'add a third control plane')];

@@ -1,16 +1,16 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { placeOfService } from '../doctor/services.ts';
 import { lastValue } from '../loaded.ts';
-import { hostnameOf, type NodeRecord, nodeName } from '../node.ts';
+import { getHostname, type NodeRecord, nodeName } from '../node.ts';
 import type { HealthStep, InspectTarget } from './types.ts';
 
 /** talosctl may refer to a node by its internal address, host name or Kubernetes name. */
 function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
-  const host = hostOf(word);
+  const host = toCanonicalHost(word);
   return nodes.find((node) => {
-    const names = [node.address, hostnameOf(node) ?? '', ...node.announced.addresses];
+    const names = [node.address, getHostname(node) ?? '', ...node.announced.addresses];
     const kubernetes = lastValue(node.facts.kubernetes)?.name;
-    return names.some((name) => hostOf(name) === host) || (kubernetes !== undefined && kubernetes === word);
+    return names.some((name) => toCanonicalHost(name) === host) || (kubernetes !== undefined && kubernetes === word);
   });
 }
 
@@ -71,7 +71,7 @@ export function findInspectTarget(step: string, part: string, nodes: readonly No
   return step.startsWith('etcd ') ? { kind: 'etcd' } : null;
 }
 
-export function sentencesOf({ message }: HealthStep): readonly string[] {
+export function splitStepMessage({ message }: HealthStep): readonly string[] {
   return (message ?? '').split('; ').filter((part) => part !== '');
 }
 

@@ -28,7 +28,7 @@ function getFindingTarget({ opens, key }: DoctorFinding, address: string): Inspe
 }
 
 /** A read error also becomes a finding, because a check that could not be read has not passed. */
-function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
+function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const failed = findings.map((one) =>
     healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
@@ -47,7 +47,7 @@ function checkNodes(
 ): HealthCheck {
   const results = nodes.map((node) => ({ node, checks: look(node) }));
   const findings = results.flatMap(({ node, checks }) => {
-    if (!isSilent(node) || titles.id === 'answers') return checks.flatMap((check) => findingsOf(node, check));
+    if (!isSilent(node) || titles.id === 'answers') return checks.flatMap((check) => toHealthFindings(node, check));
     const unknown = `${nodeName(node)}: unknown, because it is not responding`;
     return [healthFinding('warning', unknown, { kind: 'node', address: node.address })];
   });

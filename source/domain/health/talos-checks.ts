@@ -1,9 +1,9 @@
 import { talosctlLine } from '../command-line.ts';
 import { issuerIn, examineCertificate as talosconfigCheck } from '../doctor/access.ts';
-import { remedyOf } from '../doctor/finding.ts';
+import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
-import { errorOf, isNotAllowed, lastValue } from '../loaded.ts';
+import { getLoadError, isNotAllowed, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { compareVersions } from '../versions.ts';
 import { etcdChecks } from './etcd-checks.ts';
@@ -24,7 +24,7 @@ function certificateCheck(view: TalosView): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
   const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
   const findings = talosconfigCheck(view, issuerIn(view.nodes)).findings.map((one) =>
-    healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, remedyOf(one)),
+    healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
   );
   return concludeCheck({
     id: 'certificate',
@@ -63,7 +63,7 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
     nodes.some(({ contact }) => contact.state !== 'answering' && contact.failures < triesUntilUnhealthy);
   const unread = answering.flatMap((node): HealthFinding[] => {
     const { version } = node.facts;
-    const error = lastValue(version) === null ? errorOf(version) : null;
+    const error = lastValue(version) === null ? getLoadError(version) : null;
     if (!error) return [];
     const state = isNotAllowed(version) ? 'not allowed' : 'warning';
     return [healthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];

@@ -2,7 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { andMore } from '../words.ts';
-import { findInspectTarget, sentencesOf, withName } from './look-at.ts';
+import { findInspectTarget, splitStepMessage, withName } from './look-at.ts';
 import {
   gravest,
   type HealthCheck,
@@ -22,12 +22,12 @@ function remedyFor(step: string): string | null {
   return `check its pods: ${kubectlLine('-n', 'kube-system', 'get', 'pods', '-o', 'wide', '-l', `k8s-app=${label}`)}`;
 }
 
-function findingsOf(
+function stepFindings(
   step: HealthStep,
   state: HealthFinding['state'],
   nodes: readonly NodeRecord[],
 ): readonly HealthFinding[] {
-  const parts = sentencesOf(step);
+  const parts = splitStepMessage(step);
   const messages = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
   return messages.map((part) =>
     healthFinding(state, withName(part, nodes), findInspectTarget(step.name, part, nodes), remedyFor(step.name)),
@@ -49,19 +49,19 @@ function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): Healt
   return { id: step.name, title: step.name, state: 'warning', summary, findings };
 }
 
-function summaryOf(state: HealthState, findings: readonly HealthFinding[]): string {
+function summarizeFindings(state: HealthState, findings: readonly HealthFinding[]): string {
   const [first] = findings;
   if (!first) return state === 'reading' ? 'waiting' : '';
   return first.reason + andMore(findings.length - 1, ', ');
 }
 
-function checkOf(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]): HealthCheck {
+function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]): HealthCheck {
   const { name } = step;
   if (step.state === 'passed') return { id: name, title: name, state: 'passed', summary: '', findings: [] };
   const state = step.state === 'failed' || isOver ? 'failed' : 'reading';
   // While talosctl is waiting, users can already inspect what it waits for.
-  const findings = findingsOf(step, state === 'failed' ? 'failed' : 'warning', nodes);
-  return { id: name, title: name, state, summary: summaryOf(state, findings), findings };
+  const findings = stepFindings(step, state === 'failed' ? 'failed' : 'warning', nodes);
+  return { id: name, title: name, state, summary: summarizeFindings(state, findings), findings };
 }
 
 /** Reports why `talosctl health` ended if no step failed. */
@@ -88,7 +88,9 @@ export function talosctlSteps(
   const { steps, isOver, problem } = report;
   const isLeftOut = ({ name, state }: HealthStep): boolean =>
     name === schedulableStep && state !== 'passed' && cordoned.length > 0;
-  const checks = steps.map((step) => (isLeftOut(step) ? cordonedCheck(step, cordoned) : checkOf(step, isOver, nodes)));
+  const checks = steps.map((step) =>
+    isLeftOut(step) ? cordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
+  );
   // talosctl timed out waiting for the cordon.
   const isExplained = steps.some(isLeftOut) && gravest(checks.map(({ state }) => state)) !== 'failed';
   const isSilent = isOver && steps.length === 0 && problem === null;

@@ -22,7 +22,7 @@ export function nameProblem(name: string): string | null {
 const empty: FileSummary = { clusters: [], users: [], contexts: [], current: null };
 
 /** Tries "homelab", then "homelab-1" and so on, as talosctl does when it does not overwrite. */
-function freeNameOf(name: string, taken: readonly { readonly name: string }[]): string {
+function findFreeName(name: string, taken: readonly { readonly name: string }[]): string {
   const isTaken = (one: string): boolean => taken.some((entry) => entry.name === one);
   if (!isTaken(name)) return name;
   let count = 1;
@@ -56,7 +56,7 @@ function planEntry(
   if (existing && overwrites) return { name: wanted, change: renews ? 'renewed' : 'replaced' };
   const isHiding = elsewhere.some(({ name, isSame }) => name === wanted && !isSame);
   const isFree = !existing && !isHiding;
-  return { name: isFree ? wanted : freeNameOf(wanted, [...there, ...elsewhere]), change: 'added' };
+  return { name: isFree ? wanted : findFreeName(wanted, [...there, ...elsewhere]), change: 'added' };
 }
 
 function sameServerContexts({ clusters, contexts }: FileSummary, { server }: Offered): readonly string[] {
@@ -90,7 +90,8 @@ function blockedBy(
   const { context } = draft;
   const problem = nameProblem(context.name);
   if (problem !== null) return problem;
-  if (isAllThere({ entries: entriesOf(draft) })) return isCurrentKept ? 'already up to date; nothing to change' : null;
+  if (isAllThere({ entries: toEntryPlans(draft) }))
+    return isCurrentKept ? 'already up to date; nothing to change' : null;
   if (freeName === null || overwrites) return null;
   const what = isRenewal ? 'renew it, as the server is the same' : 'replace it';
   return `the context ${context.name} already exists: ${what}, or use another name, e.g. ${freeName}`;
@@ -113,7 +114,7 @@ function affectedBy({ cluster, user, context }: Drafted, { contexts }: FileSumma
   return contexts.filter((one) => one.name !== context.name && uses(one)).map(({ name }) => name);
 }
 
-function entriesOf({ cluster, user, context }: Drafted): KubeconfigPlan['entries'] {
+function toEntryPlans({ cluster, user, context }: Drafted): KubeconfigPlan['entries'] {
   const entry = <K extends EntryKind>(kind: K, { name, change }: Named) => ({ kind, name, change });
   return {
     cluster: entry('cluster', cluster),
@@ -122,7 +123,12 @@ function entriesOf({ cluster, user, context }: Drafted): KubeconfigPlan['entries
   };
 }
 
-function draftOf(offered: Offered, file: FileSummary, wishes: Wishes, listed: readonly ListedKubeconfig[]): Drafted {
+function draftEntries(
+  offered: Offered,
+  file: FileSummary,
+  wishes: Wishes,
+  listed: readonly ListedKubeconfig[],
+): Drafted {
   const { overwrites } = wishes;
   const isSameServer = file.clusters.some(({ name, server }) => name === offered.cluster && server === offered.server);
   const cluster = planEntry(
@@ -151,7 +157,7 @@ function draftOf(offered: Offered, file: FileSummary, wishes: Wishes, listed: re
 }
 
 /** Returns the current context as kubectl sees it, before and after the change. */
-function currentOf(
+function planCurrentContext(
   name: string,
   there: FileSummary,
   listed: readonly ListedKubeconfig[],
@@ -180,21 +186,21 @@ export function planKubeconfig(
 ): KubeconfigPlan {
   const isOwn = wishes.way === 'own';
   const there = isOwn || file === null ? empty : file;
-  const draft = draftOf(offered, there, wishes, listed);
+  const draft = draftEntries(offered, there, wishes, listed);
   const { name } = draft.context;
   const contexts = [there, ...listed].flatMap((one) => one.contexts);
   const sameServer = [there, ...listed].flatMap((one) => sameServerContexts(one, offered));
-  const freeName = contexts.some((one) => one.name === name) ? freeNameOf(name, contexts) : null;
+  const freeName = contexts.some((one) => one.name === name) ? findFreeName(name, contexts) : null;
   const takenIn = listed.find((one) => one.contexts.some((context) => context.name === name))?.path ?? null;
   const earlier = listed.find(({ isEarlier, current }) => isEarlier && current !== null);
   const isFileTaken = isOwn && file !== null;
   const fileBlocked =
     isFileTaken && !wishes.overwrites ? 'the file already exists: replace it, or choose another path' : null;
-  const current = currentOf(name, there, listed, wishes);
+  const current = planCurrentContext(name, there, listed, wishes);
   const isCurrentKept = current.currentAfter === current.currentBefore;
   const changes = Object.values(draft).map(({ change }: Named) => change);
   return {
-    entries: entriesOf(draft),
+    entries: toEntryPlans(draft),
     ...current,
     kept: there.contexts.filter((one) => one.name !== name).length,
     affected: affectedBy(draft, there),

@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from '../address.ts';
+import { isAddress, toCanonicalHost } from '../address.ts';
 import { dayMs } from '../duration.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { joinFirst } from '../words.ts';
@@ -75,7 +75,9 @@ export function serverWarning(server: string, nodes: readonly NodeRecord[]): str
   if (!URL.canParse(server)) return 'the server URL is invalid; kubectl cannot connect';
   const host = new URL(server).hostname.replace(/^\[|\]$/g, '');
   if (loopback.test(host)) return `the server ${host} is this machine; it works only through a tunnel or proxy`;
-  const owner = nodes.find(({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host));
+  const owner = nodes.find(
+    ({ address, announced }) => toCanonicalHost(address) === host || announced.addresses.includes(host),
+  );
   if (owner) {
     const better = 'if that matters, use a virtual IP or load balancer as the cluster endpoint';
     return `the server ${host} is ${nodeName(owner)}, so kubectl fails while that node is down; ${better}`;

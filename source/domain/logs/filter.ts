@@ -92,7 +92,7 @@ export interface LineTest extends LogFilter {
 }
 
 /** The result accepts the lines that pass the filter and match the search, if there is one. */
-export function testOf(filter: LogFilter, search: Pattern | null): LineTest {
+export function compileLogFilter(filter: LogFilter, search: Pattern | null): LineTest {
   const all = search === null ? filter.include : [...filter.include, search];
   const [scan, ...include] = [...all].sort((a, b) => b.length - a.length);
   return { ...filter, include, scan: scan ?? null };

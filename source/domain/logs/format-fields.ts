@@ -1,5 +1,5 @@
 import { epochTime, isoTimeAt } from './format-time.ts';
-import { type Level, levelOf, noLevel } from './level.ts';
+import { type Level, noLevel, parseLogLevel } from './level.ts';
 
 export interface LogMessageParts {
   readonly message: string;
@@ -96,14 +96,14 @@ export function isMessageKey(key: string): boolean {
 export function timeAndLevel(text: string, scan: (visit: VisitField) => void): TimeAndLevel {
   const parsed: { time: number | null; level: Level } = { time: null, level: noLevel };
   scan((key, from, to) => {
-    if (parsed.time === null && timeKeys.has(key)) parsed.time = timeOf(text, from, to);
+    if (parsed.time === null && timeKeys.has(key)) parsed.time = parseTimeField(text, from, to);
     else if (parsed.level === noLevel && levelKeys.has(key)) parsed.level = fieldLevel(text, key, from, to);
     return parsed.time !== null && parsed.level !== noLevel;
   });
   return parsed;
 }
 
-function timeOf(text: string, from: number, to: number): number | null {
+function parseTimeField(text: string, from: number, to: number): number | null {
   const quotes = isQuoted(text, from) ? 1 : 0;
   const parsed = isoTimeAt(text, from + quotes);
   if (parsed !== null && parsed.end === to - quotes) return parsed.time;
@@ -114,10 +114,10 @@ function timeOf(text: string, from: number, to: number): number | null {
 const syslogLevels: readonly Level[] = [5, 5, 5, 4, 3, 2, 2, 1];
 
 function fieldLevel(text: string, key: string, from: number, to: number): Level {
-  if (isQuoted(text, from)) return levelOf(text.slice(from + 1, to - 1));
+  if (isQuoted(text, from)) return parseLogLevel(text.slice(from + 1, to - 1));
   // Numeric `level` values mean something different in every library.
   if (key === 'severity' && to - from === 1) return syslogLevels[text.charCodeAt(from) - 48] ?? noLevel;
-  return levelOf(text.slice(from, to));
+  return parseLogLevel(text.slice(from, to));
 }
 
 /** Returns null if none of the fields is the message. */
@@ -133,7 +133,7 @@ export function toMessageParts(text: string, fields: readonly Field[], head: Tim
 export function fieldsText(text: string, fields: readonly Field[], head: TimeAndLevel): string {
   const { time, level } = head;
   const timeField = fields.find(
-    ({ key, from, to }) => time !== null && timeKeys.has(key) && timeOf(text, from, to) === time,
+    ({ key, from, to }) => time !== null && timeKeys.has(key) && parseTimeField(text, from, to) === time,
   );
   const levelField = fields.find(
     ({ key, from, to }) => level !== noLevel && levelKeys.has(key) && fieldLevel(text, key, from, to) === level,

@@ -1,7 +1,7 @@
 import { behindSpaces, type Head, type LogMessageParts } from './format-fields.ts';
 import { splitFields } from './format-json.ts';
 import { goTimeAt, isoTimeAt, type TimeAt } from './format-time.ts';
-import { type Level, levelOf, noLevel } from './level.ts';
+import { type Level, noLevel, parseLogLevel } from './level.ts';
 
 /**
  * Parses text with an optional leading time and level. This covers Go's log package (machined, apid, trustd), zap's
@@ -50,7 +50,7 @@ function leadingLevel(text: string, at: number): { readonly level: Level; readon
   const from = isBracketed ? at + 1 : at;
   const to = findWordEnd(text, from);
   if (to === from) return null;
-  const level = levelOf(text.slice(from, to));
+  const level = parseLogLevel(text.slice(from, to));
   if (level === noLevel) return null;
   if (isBracketed) {
     return text[to] === ']' ? { level, end: behindSpaces(text, to + (text[to + 1] === ':' ? 2 : 1)) } : null;

@@ -1,7 +1,7 @@
 import { type Head, isQuoted, type LogMessageParts, quotedEnd, unescaped } from './format-fields.ts';
 import { splitFields } from './format-json.ts';
 import { epochTime, isoTimeAt, klogTimeAt, type TimeAt } from './format-time.ts';
-import { type Level, levelOf, noLevel } from './level.ts';
+import { type Level, noLevel, parseLogLevel } from './level.ts';
 
 /* Parses the log formats of auditd, the container runtime, klog and the kernel. */
 
@@ -74,7 +74,7 @@ const facilities = new Set(
 export function kernelHead(head: string): Head | null {
   const match = header.exec(head);
   if (match === null || !facilities.has(match[1] ?? '')) return null;
-  const level = levelOf(match[2] ?? '');
+  const level = parseLogLevel(match[2] ?? '');
   const time = isoTimeAt(head, match[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);

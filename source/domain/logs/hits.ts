@@ -53,7 +53,7 @@ function scanNextStep(hits: ChunkHits, test: LineTest, withMarks: boolean, since
   scanLines(test, chunk, start, end, (line) => found.push((line + offset) * 2));
   hits.count += found.length;
   const fresh = found.reduce((sum, member) => sum + (member / 2 + hits.base >= since ? 1 : 0), 0);
-  const members = withMarks ? withMarksOf(chunk, start, end, offset, found) : found;
+  const members = withMarks ? withChunkMarks(chunk, start, end, offset, found) : found;
   if (isBehind) {
     append(hits, members);
     hits.to = chunk.first + end;
@@ -79,7 +79,7 @@ function memberLine({ members, size, base }: ChunkHits, index: number): number |
   return index >= 0 && index < size ? ((members[index] as number) >>> 1) + base : null;
 }
 
-function withMarksOf(
+function withChunkMarks(
   chunk: LogChunk,
   start: number,
   end: number,

@@ -32,7 +32,7 @@ const levelByKeyword: Readonly<Record<string, Level>> = {
 };
 
 /** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
-export function levelOf(word: string): Level {
+export function parseLogLevel(word: string): Level {
   const lower = word.toLowerCase();
   return Object.hasOwn(levelByKeyword, lower) ? (levelByKeyword[lower] ?? noLevel) : noLevel;
 }

@@ -28,7 +28,7 @@ const headLength = 600;
 export function readLine(text: string, near: number): LogLine {
   const cri = criPrefix(text);
   const line = cri === null ? text : text.slice(cri.end);
-  const head = headOf(line, near);
+  const head = parseHead(line, near);
   const { message, rest } = head.words(line, head);
   return { time: cri === null ? head.time : cri.time, level: head.level, message, rest };
 }
@@ -37,11 +37,11 @@ export function readLine(text: string, near: number): LogLine {
 export function readHead(text: string, near: number): { readonly time: number | null; readonly level: Level } {
   const cri = criPrefix(text);
   if (cri === null) {
-    const { time, level } = headOf(text, near);
+    const { time, level } = parseHead(text, near);
     return { time, level };
   }
   // The runtime's time is exact, and lines arrive in its order.
-  return { time: cri.time, level: headOf(text.slice(cri.end), near).level };
+  return { time: cri.time, level: parseHead(text.slice(cri.end), near).level };
 }
 
 /** Returns the metadata that the archive stores with the text of an arriving line. */
@@ -54,7 +54,7 @@ export function readEntry(
   return { time, level: hasRequests(source) && isServedRequest(text) ? requestLevel : level };
 }
 
-function headOf(text: string, near: number): Head {
+function parseHead(text: string, near: number): Head {
   const head = text.length > headLength ? text.slice(0, headLength) : text;
   const first = head.charCodeAt(0);
   if (first === 0x7b) return jsonHead(text);

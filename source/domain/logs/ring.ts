@@ -115,15 +115,15 @@ export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
       return contents.dropped;
     },
     text: (line) => {
-      const chunk = chunkOf(chunks, line);
+      const chunk = findChunk(chunks, line);
       return chunk === null ? '' : linesText(chunk, line - chunk.first, line - chunk.first + 1);
     },
     time: (line) => {
-      const chunk = chunkOf(chunks, Math.max(line, chunks[0]?.first ?? line));
+      const chunk = findChunk(chunks, Math.max(line, chunks[0]?.first ?? line));
       return chunk?.times[Math.max(0, line - chunk.first)] ?? contents.lastTime ?? 0;
     },
     level: (line) => {
-      const chunk = chunkOf(chunks, line);
+      const chunk = findChunk(chunks, line);
       const level = chunk?.levels[line - chunk.first] ?? noLevel;
       return level >= requestLevel ? noLevel : (level as Level);
     },
@@ -242,7 +242,7 @@ export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): n
   return chunk.first + firstIndex(0, chunk.count, (index) => isThere(chunk.times[index] as number));
 }
 
-function chunkOf(chunks: readonly LogChunk[], line: number): LogChunk | null {
+function findChunk(chunks: readonly LogChunk[], line: number): LogChunk | null {
   const chunk = chunks[chunkIndex(chunks, line)];
   return chunk !== undefined && line < chunk.first + chunk.count ? chunk : null;
 }

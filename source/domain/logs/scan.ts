@@ -77,7 +77,7 @@ function scanText({ regex }: Pattern, text: string, ends: LineEnds, onMatch: (in
     regex.lastIndex = at;
     const match = regex.exec(text);
     if (match === null) return;
-    line = lineOf(ends, match.index, line);
+    line = findLineAtOffset(ends, match.index, line);
     const end = ends.at(line);
     // A match that runs into the next line proves only that none starts earlier, so the line is tested alone.
     if (match.index + match[0].length <= end || hasMatch(regex, lineAt(text, ends, line))) onMatch(line);
@@ -92,7 +92,7 @@ function hasMatch(regex: RegExp, line: string): boolean {
 }
 
 /** Returns the first line from `line` on that ends at or after the offset. */
-function lineOf(ends: LineEnds, offset: number, line: number): number {
+function findLineAtOffset(ends: LineEnds, offset: number, line: number): number {
   let low = line;
   let step = 1;
   while (low + step < ends.count && ends.at(low + step - 1) < offset) {

@@ -28,7 +28,7 @@ export function select(
   let syncedVersion = -1;
   let arrived = 0;
 
-  function hitsOf(ring: LogRing): RingHits {
+  function getHits(ring: LogRing): RingHits {
     const hits = known.get(ring) ?? createRingHits(ring, test, options.withMarks, starts.get(ring) ?? 0);
     known.set(ring, hits);
     return hits;
@@ -39,7 +39,7 @@ export function select(
     syncedVersion = archive.version;
     if (archive.rings !== syncedRings) {
       syncedRings = archive.rings;
-      lanes = syncedRings.map(hitsOf);
+      lanes = syncedRings.map(getHits);
       const closed = [...known.keys()].filter((ring) => !syncedRings.includes(ring));
       for (const ring of closed) known.delete(ring);
     }
@@ -64,9 +64,9 @@ export function select(
     advance: (budgetMs, now) => {
       synced();
       const end = now() + budgetMs;
-      for (let lane = newestOf(lanes); lane !== null; lane = newestOf(lanes)) {
+      for (let lane = findNextRingToScan(lanes); lane !== null; lane = findNextRingToScan(lanes)) {
         arrived += lane.scanMore();
-        if (now() >= end) return newestOf(lanes) !== null;
+        if (now() >= end) return findNextRingToScan(lanes) !== null;
       }
       return false;
     },
@@ -74,7 +74,7 @@ export function select(
 }
 
 /** Returns the ring with the newest unscanned line, or null if everything has been scanned. */
-function newestOf(lanes: readonly RingHits[]): RingHits | null {
+function findNextRingToScan(lanes: readonly RingHits[]): RingHits | null {
   let newest: RingHits | null = null;
   let newestTime = Number.NEGATIVE_INFINITY;
   for (const lane of lanes) {

@@ -9,7 +9,7 @@ export interface ListedContainer {
 /** Kubernetes generates the endings of pod names from these characters (k8s.io/apimachinery, pkg/util/rand). */
 const generatedEndingPattern = /(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfghjklmnpqrstvwxz2456789]{5}$/;
 
-const workloadOf = (pod: string): string => pod.replace(generatedEndingPattern, '');
+const stripGeneratedSuffix = (pod: string): string => pod.replace(generatedEndingPattern, '');
 
 /**
  * Finds the replacement of a stopped container in the same pod, or else in a new pod of the same workload, or returns
@@ -26,7 +26,7 @@ export function findSuccessor(
     const isSamePod = pod === own.pod;
     // A container in a crash loop may have exited again before it is first listed.
     const isNew = id !== followed && (!known.has(id) || (isSamePod && isRunning));
-    const isAlike = container === own.container && workloadOf(pod) === workloadOf(own.pod);
+    const isAlike = container === own.container && stripGeneratedSuffix(pod) === stripGeneratedSuffix(own.pod);
     return isNew && isAlike ? 1 + 2 * Number(isSamePod) + Number(isRunning) : 0;
   };
   const [best] = listed.filter((one) => rank(one) > 0).toSorted((a, b) => rank(b) - rank(a));

@@ -78,16 +78,16 @@ function readSpan(text: string, now: number): number | null {
 type Shown = readonly [number, number, number, number, number, number];
 
 /** Returns null if there is no such time. An empty `zone` means local time. */
-function timeOf(shown: Shown, fraction: string | undefined, zone: string): number | null {
+function toEpochMs(shown: Shown, fraction: string | undefined, zone: string): number | null {
   const utc = utcTime(...shown);
   if (utc === null) return null;
   const [year, month, ...others] = shown;
-  const time = zone === '' ? new Date(year, month - 1, ...others).getTime() : utc - offsetOf(zone);
+  const time = zone === '' ? new Date(year, month - 1, ...others).getTime() : utc - parseZoneOffsetMs(zone);
   return time + secondMs * Number(fraction ?? 0);
 }
 
 /** Returns NaN if the offset is out of range. */
-function offsetOf(zone: string): number {
+function parseZoneOffsetMs(zone: string): number {
   const parts = /^([+-])(\d\d):?(\d\d)$/.exec(zone);
   if (parts === null) return 0;
   const [, sign, hours, minutes] = parts;
@@ -104,7 +104,7 @@ function readClock(text: string, now: number): number | null {
       zone === ''
         ? [date.getFullYear(), date.getMonth() + 1, date.getDate()]
         : [date.getUTCFullYear(), date.getUTCMonth() + 1, date.getUTCDate()];
-    return timeOf([...days, Number(hours), Number(minutes), Number(seconds ?? 0)], fraction, zone);
+    return toEpochMs([...days, Number(hours), Number(minutes), Number(seconds ?? 0)], fraction, zone);
   };
   const today = onDay(new Date(now));
   if (today === null || today <= now) return today;
@@ -121,6 +121,6 @@ function readMoment(text: string): number | null {
   const [, year, month, date, hours, minutes, seconds, fraction, zone = ''] = match;
   const [h, m, s] = [hours, minutes, seconds].map((part) => Number(part ?? 0));
   const shown: Shown = [Number(year), Number(month), Number(date), h ?? 0, m ?? 0, s ?? 0];
-  const time = timeOf(shown, fraction, zone);
+  const time = toEpochMs(shown, fraction, zone);
   return time === null || Number.isNaN(time) ? null : time;
 }

@@ -1,25 +1,25 @@
-import { fullnessOf, type Mount } from '../file-systems.ts';
+import { getFullness, type Mount } from '../file-systems.ts';
 import type { FileEntry } from '../tabs/files.ts';
 import { type DeviceCounters, deviceRates } from '../tabs/network.ts';
 import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 
 /** Returns the usage of /var, or null if it is not mounted. Of several mounts there, the last is visible. */
-export function diskMeterOf(mounts: readonly Mount[]): DiskMeter | null {
+export function toDiskMeter(mounts: readonly Mount[]): DiskMeter | null {
   const mount = mounts.findLast(({ place }) => place === '/var');
   if (mount === undefined || mount.usedPercent === null) return null;
-  return { usedPercent: mount.usedPercent, totalBytes: mount.totalBytes, fullness: fullnessOf(mount) };
+  return { usedPercent: mount.usedPercent, totalBytes: mount.totalBytes, fullness: getFullness(mount) };
 }
 
 /** Matches network cards and bonds. Pod and VLAN devices would only count the same traffic again. */
 const uplinkNames = /^(?:bond|en|eth|wl|ib)[^.]*$/;
 
-const bytesOf = ({ received, sent }: DeviceCounters): number => received.bytes + sent.bytes;
+const getTotalBytes = ({ received, sent }: DeviceCounters): number => received.bytes + sent.bytes;
 
 /** Compares the traffic since boot. A bond counts the traffic of its ports, and wins a tie with them. */
 function busiestLink(devices: readonly DeviceCounters[]): string | undefined {
   const uplinks = devices.filter(({ device }) => uplinkNames.test(device));
   const candidates = uplinks.length > 0 ? uplinks : devices.filter(({ device }) => device !== 'lo');
-  const weight = (one: DeviceCounters): number => bytesOf(one) * (one.device.startsWith('bond') ? 2 : 1);
+  const weight = (one: DeviceCounters): number => getTotalBytes(one) * (one.device.startsWith('bond') ? 2 : 1);
   return candidates.toSorted((a, b) => weight(b) - weight(a))[0]?.device;
 }
 
@@ -30,7 +30,7 @@ export interface TrafficSample {
 }
 
 /** Returns null if the counters have decreased, as they do after a reboot. */
-export function trafficMeterOf(before: TrafficSample, now: TrafficSample): TrafficMeter | null {
+export function toTrafficMeter(before: TrafficSample, now: TrafficSample): TrafficMeter | null {
   const link = busiestLink(now.value);
   if (link === undefined) return null;
   const { received = null, sent = null } = deviceRates(now, before).get(link) ?? {};
@@ -62,7 +62,7 @@ export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[]
 }
 
 /** A sensor file holds thousandths of a degree. Returns null if the value is not a plausible temperature. */
-export function celsiusOf(text: string): number | null {
+export function parseSensorCelsius(text: string): number | null {
   const celsius = /^\d+$/.test(text) ? Number(text) / 1000 : 0;
   return celsius > 0 && celsius < 150 ? celsius : null;
 }
@@ -71,7 +71,7 @@ export function celsiusOf(text: string): number | null {
 const hotMargin = 5;
 
 /** `critical` is the sensor's own limit, or null if it has none. */
-export function temperatureMeterOf(celsius: number, critical: number | null): TemperatureMeter {
+export function toTemperatureMeter(celsius: number, critical: number | null): TemperatureMeter {
   const margin = (critical ?? Number.POSITIVE_INFINITY) - celsius;
   return {
     celsius: Math.round(celsius),

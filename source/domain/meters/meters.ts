@@ -54,7 +54,7 @@ export const noGauges: Gauges = { disk: null, temperature: null, traffic: null, 
 const noNodeMeters: NodeMeters = { ...noGauges, cpu: emptySeries, memory: emptySeries };
 export const noMeters: Meters = { minute: 0, watched: emptySeries, byAddress: {} };
 
-export const metersOf = ({ byAddress }: Meters, address: string): NodeMeters =>
+export const getNodeMeters = ({ byAddress }: Meters, address: string): NodeMeters =>
   (Object.hasOwn(byAddress, address) ? byAddress[address] : undefined) ?? noNodeMeters;
 
 export interface Graph {
@@ -78,7 +78,7 @@ function minutesPerColumn({ watched }: Meters, columns: number, maxMinutes: numb
 }
 
 /** All nodes get the same scale. */
-export function graphOf(
+export function buildLoadGraph(
   meters: Meters,
   address: string,
   name: 'cpu' | 'memory',
@@ -87,19 +87,19 @@ export function graphOf(
 ): Graph {
   if (columns < 1) return { values: [], minutes: 0 };
   const scale = minutesPerColumn(meters, columns, maxMinutes);
-  const values = seriesColumns(metersOf(meters, address)[name], meters.minute, columns, scale);
+  const values = seriesColumns(getNodeMeters(meters, address)[name], meters.minute, columns, scale);
   return { values, minutes: scale * columns };
 }
 
 /** Uses the per-minute values once they fill half of the graph, and the per-second values until then. */
-export function largeGraphOf(
+export function buildLargeLoadGraph(
   meters: Meters,
   address: string,
   name: 'cpu' | 'memory',
   columns: number,
 ): { readonly values: Graph['values']; readonly seconds: number } {
-  const { values, minutes } = graphOf(meters, address, name, columns);
-  const { recent } = metersOf(meters, address);
+  const { values, minutes } = buildLoadGraph(meters, address, name, columns);
+  const { recent } = getNodeMeters(meters, address);
   const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
   return isFilled || recent === null ? { values, seconds: 60 * minutes } : recentColumns(recent, name, columns);
 }

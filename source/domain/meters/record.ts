@@ -1,7 +1,7 @@
 import type { Nodes } from '../inventory.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 import { memoryPercent } from '../steady.ts';
-import { type Gauges, type Meters, metersOf, type NodeMeters, noGauges } from './meters.ts';
+import { type Gauges, getNodeMeters, type Meters, type NodeMeters, noGauges } from './meters.ts';
 import { awayMark, fillFrom, fillNewest, type Series, shiftSeries, toEpochMinute, unmeasuredMark } from './series.ts';
 
 /** The state of the cluster at one tick of the clock. */
@@ -29,7 +29,7 @@ function movedTo(meters: Meters, minute: number): Meters {
 }
 
 /** Each value is a percentage or one of the marks. */
-function valuesOf(node: NodeRecord, { clock, freshMs, canSee }: MeterStep): { cpu: number; memory: number } {
+function sampleNode(node: NodeRecord, { clock, freshMs, canSee }: MeterStep): { cpu: number; memory: number } {
   if (canSee && isSilent(node)) return { cpu: awayMark, memory: awayMark };
   const { cpu, memory } = node.facts;
   const isAnswering = canSee && node.contact.state === 'answering';
@@ -54,7 +54,7 @@ export function recordMeters(before: Meters, step: MeterStep): Meters {
   // A tick takes a little more than a minute, so it sometimes advances by two.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {
-    const [old, values] = [metersOf(meters, node.address), valuesOf(node, step)];
+    const [old, values] = [getNodeMeters(meters, node.address), sampleNode(node, step)];
     const cpu = fillNewest(old.cpu, values.cpu, minutes);
     const memory = fillNewest(old.memory, values.memory, minutes);
     return cpu === old.cpu && memory === old.memory ? [] : [[node.address, { ...old, cpu, memory }] as const];
@@ -67,7 +67,7 @@ export function recordMeters(before: Meters, step: MeterStep): Meters {
 export function withPastMeters(meters: Meters, past: Meters): Meters {
   const { watched, byAddress } = movedTo(past, meters.minute);
   const changed = Object.entries(byAddress).map(([address, { cpu, memory }]) => {
-    const now = metersOf(meters, address);
+    const now = getNodeMeters(meters, address);
     return [address, { ...now, cpu: fillFrom(now.cpu, cpu), memory: fillFrom(now.memory, memory) }] as const;
   });
   return { ...withNodes(meters, changed), watched: fillFrom(meters.watched, watched) };
@@ -87,4 +87,4 @@ export function withMovedMeters(meters: Meters, moved: Readonly<Record<string, s
 }
 
 export const withGauges = (meters: Meters, address: string, gauges: Partial<Gauges>): Meters =>
-  withNodes(meters, [[address, { ...metersOf(meters, address), ...gauges }]]);
+  withNodes(meters, [[address, { ...getNodeMeters(meters, address), ...gauges }]]);

@@ -38,7 +38,7 @@ export const fillFrom = (series: Series, other: Series): Series =>
   series.map((value, at) => (value === unmeasuredMark ? (other[at] ?? value) : value));
 
 /** Averages the measured minutes. Any outage makes a gap, so that a short one stays visible in a long graph. */
-function columnOf(minutes: Series): number | null {
+function averageColumn(minutes: Series): number | null {
   if (minutes.includes(awayMark)) return null;
   const measured = minutes.filter((value) => value !== unmeasuredMark);
   return measured.length === 0 ? null : measured.reduce((sum, value) => sum + value, 0) / measured.length;
@@ -57,6 +57,6 @@ export function seriesColumns(
   const lastBegin = keptMinutes - 1 - (newest % minutesEach);
   return Array.from({ length: columns }, (_, column) => {
     const begin = lastBegin - (columns - 1 - column) * minutesEach;
-    return columnOf(series.subarray(Math.max(0, begin), Math.max(0, begin + minutesEach)));
+    return averageColumn(series.subarray(Math.max(0, begin), Math.max(0, begin + minutesEach)));
   });
 }

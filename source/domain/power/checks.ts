@@ -9,7 +9,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { type RuleResult, repairPolicy } from '../preflight/policy.ts';
 import { problemFindings } from '../preflight/problems.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
-import { type Finding, surveyOf } from '../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { configurationFindings, rebootOfStaged, staysUp, unreadChange } from './apply.ts';
 import {
   describeQuorumWarning,
@@ -83,7 +83,7 @@ function stillReading(
 ): Partial<Record<PowerCheckId, string | null>> {
   const { survey } = input;
   const loading = going.find(
-    ({ record }) => !isSilent(record) && surveyOf(survey, record.address).configuration.status === 'loading',
+    ({ record }) => !isSilent(record) && getNodeSurvey(survey, record.address).configuration.status === 'loading',
   );
   const unmade = task.kind === 'apply' ? unreadChange(input, going) : loading;
   const configurationOf = (one: Going | null | undefined) => (one ? `the configuration of ${one.name}` : null);
@@ -91,7 +91,7 @@ function stillReading(
     ({ record }) =>
       !isSilent(record) &&
       (task.kind === 'rollback' || bootsDefault(input, task, record.address)) &&
-      surveyOf(survey, record.address).defaultVersion.status === 'loading',
+      getNodeSurvey(survey, record.address).defaultVersion.status === 'loading',
   );
   const ofBoot =
     configurationOf(bootsFromDisk(task) ? loading : null) ?? (unbooted ? `the boot entries of ${unbooted.name}` : null);

@@ -1,5 +1,5 @@
 import type { Failure } from '../failure.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import { nodeName } from '../node.ts';
 import type { StoppingServer } from '../preflight/api-servers.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
@@ -11,7 +11,7 @@ import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { counted, listed } from '../words.ts';
 import { staysUp, stopsApiServer } from './apply.ts';
-import { drainOf, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
+import { decideDrain, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
 import { drainsForKubelet } from './outages.ts';
 import { type PowerTask, wipesEphemeral, wipesTalos } from './types.ts';
 
@@ -79,12 +79,12 @@ function deniedKubeconfig(input: PlanInput): Failure | null {
 export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
   const { record, name } = going;
   const about = { address: record.address };
-  const drain = drainOf(input, task, going);
+  const drain = decideDrain(input, task, going);
   const kubernetes = input.survey.cluster.kubernetes;
   const report = lastValue(kubernetes);
   const own = lastValue(record.facts.kubernetes)?.name ?? nodeName(record);
   const pods = report?.evictable[own] ?? 0;
-  const error = errorOf(kubernetes);
+  const error = getLoadError(kubernetes);
   const denied = deniedKubeconfig(input);
   return [
     ...(drain.blocker === null ? [] : [finding('warning', `${name} is not drained: ${drain.blocker}`, null, about)]),

@@ -1,11 +1,11 @@
-import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
 import { drainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { applyDoes } from './apply.ts';
-import { drainOf, type Going } from './going-down.ts';
+import { decideDrain, type Going } from './going-down.ts';
 import { rollbackDoes } from './rollback.ts';
 import {
   comesBack,
@@ -70,16 +70,16 @@ function resetCommand({ graceful, reboot, wipeMode, labels, userDisks }: Reset):
 }
 
 /** Returns one sentence for each thing that happens to the node, in order. */
-export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonly string[] {
+export function describeNodeEffects(input: PlanInput, task: PowerTask, going: Going): readonly string[] {
   if (task.kind === 'apply') return applyDoes(input, task, going.record.address);
-  const { isDrained } = drainOf(input, task, going);
+  const { isDrained } = decideDrain(input, task, going);
   const drained = isDrained
     ? ['Its pods are evicted (cordon and drain).']
     : ['The node is not drained; its pods stop with it.'];
   switch (task.kind) {
     case 'reboot':
       // The waits are listed here because the `reboot` command is confirmed from this plan, not during its run.
-      return [...drained, ...(isDrained ? waitsOf(input, going) : []), rebootTextByMode[task.mode]];
+      return [...drained, ...(isDrained ? describeNodeDrainWaits(input, going) : []), rebootTextByMode[task.mode]];
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];
     case 'rollback':
@@ -145,5 +145,5 @@ function describeStateAfterReset(task: Reset, { endsCluster, loss }: Going): str
     : 'It boots from whatever else it finds; if that is Talos, it waits for a configuration.';
 }
 
-const waitsOf = ({ survey }: PlanInput, { record }: Going): readonly string[] =>
-  drainWaits(lastValue(survey.cluster.kubernetes), kubernetesNameOf(record));
+const describeNodeDrainWaits = ({ survey }: PlanInput, { record }: Going): readonly string[] =>
+  drainWaits(lastValue(survey.cluster.kubernetes), getKubernetesName(record));

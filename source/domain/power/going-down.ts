@@ -1,11 +1,11 @@
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { isControlPlane, isKubeletStopped, memberOn, talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion, isControlPlane, isKubeletStopped, memberOn } from '../node-facts.ts';
 import type { Loss } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { comesBack, type PowerTask, wipesEphemeral } from './types.ts';
 
@@ -83,7 +83,7 @@ interface Drain {
  * For a reboot, talosctl 1.13 or newer drains the node, and only on request. For a shutdown or a graceful reset, the
  * node drains itself (according to machined's sequences and the recordings).
  */
-export function drainOf(input: PlanInput, task: PowerTask, going: Going): Drain {
+export function decideDrain(input: PlanInput, task: PowerTask, going: Going): Drain {
   if (!isWanted(task)) return { isDrained: false, blocker: null };
   const blocker =
     findQuorumBlocker(input, going) ?? (drainsItself(task) ? null : findDrainBlocker(input, going.record));
@@ -103,16 +103,16 @@ export const drainsItself = ({ kind }: PowerTask): boolean => kind === 'shutdown
 function findQuorumBlocker({ etcd }: PlanInput, { loss }: Going): string | null {
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner);
   const left = voters.filter(({ id, healthy }) => healthy && !loss.down.includes(id));
-  return voters.length === 0 || quorumOf(voters.length, left.length).held
+  return voters.length === 0 || computeQuorum(voters.length, left.length).held
     ? null
     : 'etcd has no quorum by then, so Kubernetes cannot move pods';
 }
 
 function findDrainBlocker(input: PlanInput, record: Going['record']): string | null {
   const { survey } = input;
-  const { version } = programFor(talosVersionOf(record), survey.cluster.programs);
+  const { version } = programFor(getTalosVersion(record), survey.cluster.programs);
   if (isFrom('1.13', lastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
-  if (errorOf(survey.cluster.kubernetes)) {
+  if (getLoadError(survey.cluster.kubernetes)) {
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
   if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';

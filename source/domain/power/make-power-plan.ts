@@ -1,7 +1,7 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { roleOfNode } from '../node.ts';
-import { leaderAddressOf, talosVersionOf } from '../node-facts.ts';
+import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
 import { userKey } from '../own-keys.ts';
 import { onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
@@ -10,8 +10,8 @@ import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
 import { afterKubernetes, applyCommandFor, changeOn } from './apply.ts';
 import { listPowerChecks } from './checks.ts';
-import { doesOf, powerCommand } from './effects-on-node.ts';
-import { drainOf, type Going, type Gone, goingNodes } from './going-down.ts';
+import { describeNodeEffects, powerCommand } from './effects-on-node.ts';
+import { decideDrain, type Going, type Gone, goingNodes } from './going-down.ts';
 import {
   type Afterwards,
   comesBack,
@@ -29,7 +29,7 @@ const again = (): string =>
   `The cluster is gone. To start a new one, run ${talosctlLine('bootstrap', '-n', 'ADDRESS')} on one control plane; to restore an etcd snapshot, add --recover-from=FILE.`;
 
 /** Lists what remains to be done after the last node. */
-function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterwards[] {
+function listFollowUps(task: PowerTask, going: readonly Going[]): readonly Afterwards[] {
   if (task.kind === 'apply' && task.upgrade) return afterKubernetes;
   if (task.kind === 'shutdown') {
     const words = `Power ${going.length === 1 ? 'it' : 'them'} on by hand or through the BMC; Talos cannot.`;
@@ -67,7 +67,7 @@ function ordered(input: PlanInput, { task, addresses }: PowerRequest) {
   const staysDown = task.kind === 'shutdown' || task.kind === 'reset';
   const places = orderNodes({
     nodes,
-    leaderAddress: leaderAddressOf(input.nodes, input.etcd),
+    leaderAddress: findLeaderAddress(input.nodes, input.etcd),
     lastServerAddress: onlyServingAddress(input),
     choices: { order: staysDown ? 'workers-first' : 'controlplanes-first', sequence: [], canary: null },
   });
@@ -86,8 +86,8 @@ function commandFor(input: PlanInput, task: PowerTask, going: Going): PowerNode[
     const words = applyCommandFor(input, task, record.address);
     return words && commandOn(input, record, words);
   }
-  const { version } = programFor(talosVersionOf(record), input.survey.cluster.programs);
-  const { isDrained } = drainOf(input, task, going);
+  const { version } = programFor(getTalosVersion(record), input.survey.cluster.programs);
+  const { isDrained } = decideDrain(input, task, going);
   // A node that cannot drain itself refuses to shut down unless told not to drain (Talos' sequencer).
   const fitting = task.kind === 'shutdown' ? { ...task, force: !isDrained } : task;
   const command = powerCommand(fitting, {
@@ -97,7 +97,7 @@ function commandFor(input: PlanInput, task: PowerTask, going: Going): PowerNode[
   return commandOn(input, record, command);
 }
 
-function nodeOf(input: PlanInput, task: PowerTask, going: Going, place: string | null): PowerNode {
+function buildPowerNode(input: PlanInput, task: PowerTask, going: Going, place: string | null): PowerNode {
   const { record, name, loss, endsCluster } = going;
   const { address } = record;
   const role = roleOfNode(record);
@@ -107,10 +107,10 @@ function nodeOf(input: PlanInput, task: PowerTask, going: Going, place: string |
     address,
     name,
     role,
-    version: talosVersionOf(record),
+    version: getTalosVersion(record),
     command: commandFor(input, task, going),
     place,
-    does: doesOf(input, task, going),
+    does: describeNodeEffects(input, task, going),
     meanwhile:
       task.kind === 'apply'
         ? []
@@ -119,13 +119,13 @@ function nodeOf(input: PlanInput, task: PowerTask, going: Going, place: string |
             { role, memberId: loss.memberId, address },
             input.nodes,
             // Without a drain, no pods move. The description of the task says what happens to them.
-            drainOf(input, task, going).isDrained ? lastValue(input.survey.cluster.kubernetes) : null,
+            decideDrain(input, task, going).isDrained ? lastValue(input.survey.cluster.kubernetes) : null,
           ),
     confirmation: endsCluster ? 'cluster' : own,
   };
 }
 
-function verdictOf(
+function getPlanVerdict(
   input: PlanInput,
   { task, addresses }: PowerRequest,
   checks: readonly PowerCheck[],
@@ -145,13 +145,13 @@ export function makePowerPlan(input: PlanInput, request: PowerRequest, gone: rea
   const places = ordered(input, request);
   const records = places.map(({ record }) => record);
   const going = goingNodes(input, task, records, gone);
-  const nodes = going.map((one, index) => nodeOf(input, task, one, places[index]?.place ?? null));
+  const nodes = going.map((one, index) => buildPowerNode(input, task, one, places[index]?.place ?? null));
   const checks = listPowerChecks(input, request, going, nodes, gone);
   return {
     request,
     nodes,
     checks,
-    afterwards: afterwardsOf(task, going),
-    verdict: verdictOf(input, request, checks),
+    afterwards: listFollowUps(task, going),
+    verdict: getPlanVerdict(input, request, checks),
   };
 }

@@ -1,9 +1,9 @@
 import { liveView } from '../doctor/patient.ts';
 import { examineServices } from '../doctor/services.ts';
-import { errorOf, lastValue } from '../loaded.ts';
-import { isFrom, minorAfter, minorOf } from '../minors.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
+import { getMinorVersion, isFrom, minorAfter } from '../minors.ts';
 import { isContainer, isSilent, type NodeRecord } from '../node.ts';
-import { talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion } from '../node-facts.ts';
 import type { NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
@@ -15,7 +15,7 @@ import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
-import { type Finding, surveyOf } from '../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { listed } from '../words.ts';
@@ -53,7 +53,7 @@ const serviceWarnings = (node: NodeRecord, name: string, now: number): readonly 
 /** What only this task needs of a node that responds. An unhealthy node may be taken down: reboots exist for that. */
 export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }: Going): readonly Finding[] {
   if (isSilent(record)) return [];
-  const version = talosVersionOf(record);
+  const version = getTalosVersion(record);
   return [
     ...checkStage(record, input.now, repairPolicy),
     ...(task.kind === 'apply' && task.upgrade ? serviceWarnings(record, name, input.now) : []),
@@ -109,12 +109,12 @@ const firstWithLeap = '1.15';
  * report that version, so the oldest possible one is assumed and the blockers can be overridden.
  */
 export function documentFindings(input: PlanInput, { record, name }: Going): readonly Finding[] {
-  const version = talosVersionOf(record);
-  const minor = version === null ? null : minorOf(version);
+  const version = getTalosVersion(record);
+  const minor = version === null ? null : getMinorVersion(version);
   const previous = minor === null ? null : minorAfter(minor, isFrom(firstWithLeap, version) ? -2 : -1);
   // If `isRead` is set, the rollback boots the version that is already running.
   if (previous === null || rollbackTarget(input, record)?.isRead) return [];
-  const { configuration } = surveyOf(input.survey, record.address);
+  const { configuration } = getNodeSurvey(input.survey, record.address);
   // While the configuration loads, the check has the status `reading`.
   if (configuration.status === 'loading') return [];
   const reason = findDowngradeConfigBlocker(name, configuration, version, `v${previous}.0`);
@@ -131,7 +131,7 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
         key: `kubernetes-version/${kind}`,
       }),
     ),
-    ...(reason === null && errorOf(configuration)
+    ...(reason === null && getLoadError(configuration)
       ? [finding('warning', unknown, null, { address: record.address })]
       : []),
   ];

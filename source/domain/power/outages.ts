@@ -10,7 +10,7 @@ import { upgraderFindings } from '../preflight/upgraders.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
 import { isDrainedFor, partsIn } from '../upgrade-k8s/images.ts';
 import { changeOn, rebootOfStaged, staysUp } from './apply.ts';
-import { drainOf, drainsItself, type Going } from './going-down.ts';
+import { decideDrain, drainsItself, type Going } from './going-down.ts';
 import { comesBack, type PowerTask } from './types.ts';
 
 /** A plan considers all parts of the upgrade, but the check before a step considers only that step's part. */
@@ -23,13 +23,13 @@ export function drainsForKubelet(input: PlanInput, task: PowerTask, { record }: 
 }
 
 /** Lists the nodes that go down or are drained, in execution order. */
-function outagesOf(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Outage[] {
+function listNodeOutages(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Outage[] {
   return going.flatMap((one) => {
     const { address } = one.record;
     const node = { address, kubernetes: kubernetesName(input, { address, name: one.name }) };
     if (drainsForKubelet(input, task, one)) return [{ ...node, isDrained: true }];
     if (staysUp(input, task, address)) return [];
-    const { isDrained } = drainOf(input, task.kind === 'apply' ? rebootOfStaged : task, one);
+    const { isDrained } = decideDrain(input, task.kind === 'apply' ? rebootOfStaged : task, one);
     return [{ ...node, isDrained }];
   });
 }
@@ -37,13 +37,13 @@ function outagesOf(input: PlanInput, task: PowerTask, going: readonly Going[]): 
 const staysDown = (task: PowerTask): boolean => task.kind === 'shutdown' || (task.kind === 'reset' && !comesBack(task));
 
 export function powerStorageFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
-  return outageFindings(input, outagesOf(input, task, going), staysDown(task));
+  return outageFindings(input, listNodeOutages(input, task, going), staysDown(task));
 }
 
 /** Warns about pods that may take longer to stop than the drain timeout. */
 export function slowDrainFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
-  const drained = outagesOf(input, task, going)
+  const drained = listNodeOutages(input, task, going)
     .filter(({ isDrained }) => isDrained)
     .map(({ kubernetes }) => ({ kubernetes, drainsItself: drainsItself(task) }));
   const downAtOnce = staysDown(task) ? going.length : 1;
@@ -53,7 +53,7 @@ export function slowDrainFindings(input: PlanInput, task: PowerTask, going: read
 /** Reports virtual machines that will not migrate and controllers that may undo the task. */
 export function addOnFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
-  const drained = outagesOf(input, task, going).filter(({ isDrained }) => isDrained);
+  const drained = listNodeOutages(input, task, going).filter(({ isDrained }) => isDrained);
   return [
     ...(report && drained.length > 0
       ? [...drained.flatMap((node) => virtualMachineFindings(report, node, false)), ...unreadMachineFindings(report)]
@@ -67,7 +67,7 @@ export function addOnFindings(input: PlanInput, task: PowerTask, going: readonly
 export function wipedReplicaFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   if (task.kind !== 'reset') return [];
-  const outages = outagesOf(input, task, going);
+  const outages = listNodeOutages(input, task, going);
   const names = outages.map((one) => one.kubernetes);
   return outages.flatMap(({ address, kubernetes: name }, index) =>
     lostReplicas(kubernetes, name, names.slice(0, index)).map((reason) =>

@@ -1,8 +1,8 @@
-import { minorOf } from '../minors.ts';
+import { getMinorVersion } from '../minors.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
-import { talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion } from '../node-facts.ts';
 import { finding } from '../preflight/finding.ts';
-import { defaultVersionOf, rollbackTarget } from '../preflight/next-boot.ts';
+import { getDefaultBootVersion, rollbackTarget } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
@@ -11,13 +11,13 @@ export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
   const target = rollbackTarget(input, record);
   if (target === null) return 'It boots its other Talos installation with its current configuration.';
   return target.isRead
-    ? `It boots ${target.version} again, which replaces ${defaultVersionOf(input.survey, record.address)} as the default.`
+    ? `It boots ${target.version} again, which replaces ${getDefaultBootVersion(input.survey, record.address)} as the default.`
     : `It boots its other Talos installation, last known as ${target.version}, with its current configuration.`;
 }
 
 /** Warns if the target version is unknown or newer, or if a control plane returns to an older minor. */
 export function rollbackFindings(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
-  const [running, target] = [talosVersionOf(record), rollbackTarget(input, record)?.version];
+  const [running, target] = [getTalosVersion(record), rollbackTarget(input, record)?.version];
   const warning = (reason: string, remedy: string) => [finding('warning', reason, remedy, { address: record.address })];
   const isWorker = roleOfNode(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';
@@ -33,6 +33,6 @@ export function rollbackFindings(input: PlanInput, record: NodeRecord, name: str
       'to get an older version, upgrade to it',
     );
   }
-  const isOlderMinor = minorOf(target) !== minorOf(running);
+  const isOlderMinor = getMinorVersion(target) !== getMinorVersion(running);
   return isOlderMinor && !isWorker ? warning(`${name} goes back to ${target}; ${etcd}`, minors) : [];
 }

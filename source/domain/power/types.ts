@@ -1,5 +1,5 @@
 import type { Role } from '../node.ts';
-import type { Check, OverrideOf, PlannedCommand } from '../preflight/plan.ts';
+import type { BlockerOverride, Check, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
 /** `default` boots the new kernel with kexec. `force` skips the clean shutdown and needs talosctl 1.12+. */
@@ -65,7 +65,7 @@ export type PowerCheckId = (typeof powerCheckIds)[number];
 export type PowerCheck = Omit<Check, 'id'> & { readonly id: PowerCheckId };
 
 /** This is a blocker that the user overrode. Its address is null if it concerns the whole cluster. */
-export type PowerOverride = OverrideOf<PowerCheckId, string | null>;
+export type PowerOverride = BlockerOverride<PowerCheckId, string | null>;
 
 export interface PowerRequest {
   readonly task: PowerTask;

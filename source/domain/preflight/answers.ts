@@ -1,4 +1,4 @@
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import { type Facts, isSilent, type NodeRecord, newNode } from '../node.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
@@ -53,7 +53,7 @@ export function notSilent(nodes: readonly NodePlan[], input: PlanInput): readonl
 }
 
 /** E.g. "intel, ryzen". */
-export function namesOf(nodes: readonly NodeLabel[]): string {
+export function formatNodePlanNames(nodes: readonly NodeLabel[]): string {
   return listed(nodes.map(({ name }) => name));
 }
 
@@ -62,12 +62,12 @@ export function forAll(nodes: readonly NodeLabel[], make: (names: string) => Fin
   const [first, ...others] = nodes;
   if (!first) return [];
   const concerns = nodes.map(({ address }) => address);
-  return [{ ...make(namesOf(nodes)), address: others.length === 0 ? first.address : null, concerns }];
+  return [{ ...make(formatNodePlanNames(nodes)), address: others.length === 0 ? first.address : null, concerns }];
 }
 
 /** Returns null if the value was read, or may still be. */
-function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
-  const error = errorOf(loaded);
+function explainUnreadValue(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
+  const error = getLoadError(loaded);
   const node = nodes.find((one) => one.address === address);
   // The `nodes` check already blocks on a silent node and explains why.
   if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading')) return 'not responding';
@@ -76,14 +76,14 @@ function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: 
 }
 
 /** @param pick - returns the value for the node with the given address */
-export function answersOf<T, N extends NodeLabel = NodePlan>(
+export function groupNodeReadResults<T, N extends NodeLabel = NodePlan>(
   nodes: readonly N[],
   input: PlanInput,
   pick: (address: string) => Loaded<T>,
 ): Answers<T, N> {
   const asked = nodes.map((node) => {
     const loaded = pick(node.address);
-    return { node, loaded, reason: reasonOf(loaded, node.address, input) };
+    return { node, loaded, reason: explainUnreadValue(loaded, node.address, input) };
   });
   return {
     // The value itself can be null, so check the status.
@@ -112,5 +112,5 @@ export function unreadFindings(what: string, unread: readonly Unread[]): readonl
 
 /** Returns e.g. "the free space of intel", or null if nothing is being read. */
 export function readingText(what: string, reading: readonly NodeLabel[]): string | null {
-  return reading.length === 0 ? null : `${what} of ${namesOf(reading)}`;
+  return reading.length === 0 ? null : `${what} of ${formatNodePlanNames(reading)}`;
 }

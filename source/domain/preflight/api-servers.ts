@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../command-line.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
@@ -18,7 +18,7 @@ export interface StoppingServer {
 const isOn = (server: ApiServer, { address, name }: StoppingServer): boolean =>
   server.address === address || server.name === name;
 
-const othersOf = (servers: readonly ApiServer[], node: StoppingServer): readonly ApiServer[] =>
+const listRemainingServers = (servers: readonly ApiServer[], node: StoppingServer): readonly ApiServer[] =>
   servers.filter((server) => !isOn(server, node) && !node.gone.includes(server.address ?? ''));
 
 /** Returns e.g. "the API server of ryzen is not serving: its pod is not ready", or null if it is serving. */
@@ -32,7 +32,7 @@ export function apiServerProblemText({ name, state, reason }: ApiServer): string
  * already down, or if it is the only control plane, which the etcd check already warns about.
  */
 export function lastApiServerText(servers: readonly ApiServer[], node: StoppingServer): string | null {
-  const others = othersOf(servers, node);
+  const others = listRemainingServers(servers, node);
   const isDown = servers.some((server) => isOn(server, node) && server.state === 'down');
   if (isDown || others.length === 0 || others.some(({ state }) => state === 'serving')) return null;
   const names = listed(others.map(({ name }) => name));
@@ -62,7 +62,7 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingServer
   const blockers = nodes.flatMap((node) => {
     const reason = servers
       ? lastApiServerText(servers, node)
-      : `unknown whether an API server serves without ${node.name}: ${(errorOf(apiServers) ?? input.trouble)?.message}`;
+      : `unknown whether an API server serves without ${node.name}: ${(getLoadError(apiServers) ?? input.trouble)?.message}`;
     const about = { address: node.address, key: lastApiServerKey };
     return reason === null ? [] : [finding('blocked', reason, remedy, about)];
   });

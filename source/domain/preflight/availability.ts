@@ -1,8 +1,8 @@
 import type { EtcdSummary, MemberCondition } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, type Role, roleOfNode, triesUntilUnhealthy } from '../node.ts';
-import { stuckOf } from '../on-the-way.ts';
-import { quorumOf } from '../quorum.ts';
+import { explainStuckBoot } from '../on-the-way.ts';
+import { computeQuorum } from '../quorum.ts';
 import { counted } from '../words.ts';
 import { podPlaces } from './disruptions.ts';
 import type { PlanInput } from './plan.ts';
@@ -17,18 +17,18 @@ export interface GoingDown {
 
 /** Returns e.g. "etcd 2/3, can lose 0". */
 function etcdText(healthy: number, voters: number): string {
-  const { held, tolerates } = quorumOf(voters, healthy);
+  const { held, tolerates } = computeQuorum(voters, healthy);
   return `etcd ${healthy}/${voters}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 
-const votersOf = (members: readonly MemberCondition[]) => members.filter(({ learner }) => !learner);
-const healthyOf = (members: readonly MemberCondition[]) => members.filter(({ healthy }) => healthy).length;
+const listVoters = (members: readonly MemberCondition[]) => members.filter(({ learner }) => !learner);
+const countHealthy = (members: readonly MemberCondition[]) => members.filter(({ healthy }) => healthy).length;
 
 function etcdMeanwhile({ members, list }: EtcdSummary, { role, memberId }: GoingDown): readonly string[] {
   if (role === 'worker') return [];
   if (list !== 'read' || !members?.some(({ id }) => id === memberId)) return ['unknown how many etcd members stay up'];
-  const voters = votersOf(members);
-  return [etcdText(healthyOf(voters.filter(({ id }) => id !== memberId)), voters.length)];
+  const voters = listVoters(members);
+  return [etcdText(countHealthy(voters.filter(({ id }) => id !== memberId)), voters.length)];
 }
 
 const isUp = ({ contact }: NodeRecord) => contact.state !== 'unasked' && contact.failures < triesUntilUnhealthy;
@@ -85,5 +85,5 @@ export function meanwhile(
 
 export function stuckAt({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {
   const node = nodes.find((one) => one.address === address);
-  return node ? stuckOf(node, now) : null;
+  return node ? explainStuckBoot(node, now) : null;
 }

@@ -1,13 +1,13 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { talosctlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { nodeName, roleOfNode } from '../node.ts';
-import { answersOf, forAll, type NodeLabel, readingText, unreadFindings } from './answers.ts';
+import { forAll, groupNodeReadResults, type NodeLabel, readingText, unreadFindings } from './answers.ts';
 import { endpointFor, undecidedEndpoints, virtualHosts } from './endpoint.ts';
 import { finding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
-import { type Finding, surveyOf } from './survey.ts';
+import { type Finding, getNodeSurvey } from './survey.ts';
 
 interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
   /** It only gets a new configuration, so any endpoint that reaches it will do. */
@@ -68,14 +68,15 @@ function doubtfulFindings(routes: readonly Route[], words: string): readonly Fin
  * IP as its own address, so only an address that the user gave for a node is certainly not virtual.
  */
 function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeLabel[], input: PlanInput) {
-  const named = new Set(input.nodes.map(({ address }) => hostOf(address)));
+  const named = new Set(input.nodes.map(({ address }) => toCanonicalHost(address)));
   const unsure = routes.filter(
-    ({ endpoint, kind }) => (kind === 'another node' || kind === 'virtual') && !named.has(hostOf(endpoint ?? '')),
+    ({ endpoint, kind }) =>
+      (kind === 'another node' || kind === 'virtual') && !named.has(toCanonicalHost(endpoint ?? '')),
   );
-  const { reading, unread } = answersOf(
+  const { reading, unread } = groupNodeReadResults(
     unsure.length > 0 ? controlPlanes : [],
     input,
-    (address) => surveyOf(input.survey, address).configuration,
+    (address) => getNodeSurvey(input.survey, address).configuration,
   );
   // Endpoints known to be virtual already have a finding.
   return { reading, unread: unsure.some(({ kind }) => kind === 'another node') ? unread : [] };
@@ -92,7 +93,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const isSingle = controlPlanes.length === 1;
   const virtual = routes.filter(({ kind }) => kind === 'virtual');
   const vips = virtualHosts(input.survey);
-  const isHeld = ({ role, endpoint }: Route) => role !== 'worker' && vips.has(hostOf(endpoint ?? ''));
+  const isHeld = ({ role, endpoint }: Route) => role !== 'worker' && vips.has(toCanonicalHost(endpoint ?? ''));
   // A plan only waits for what could block it.
   const { reading, unread } = virtualReadings(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
   const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
@@ -121,19 +122,19 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
 }
 
 /** All addresses and names of a node. */
-function hostsOf({ address, name }: NodeLabel, { nodes, memberAddresses }: PlanInput): ReadonlySet<string> {
+function listNodeHosts({ address, name }: NodeLabel, { nodes, memberAddresses }: PlanInput): ReadonlySet<string> {
   const node = nodes.find((candidate) => candidate.address === address);
-  const own = [address, name, ...(node?.announced.addresses ?? [])].map(hostOf);
-  const machine = memberAddresses.filter((addresses) => addresses.some((one) => own.includes(hostOf(one))));
-  return new Set([...own, ...machine.flat().map(hostOf)]);
+  const own = [address, name, ...(node?.announced.addresses ?? [])].map(toCanonicalHost);
+  const machine = memberAddresses.filter((addresses) => addresses.some((one) => own.includes(toCanonicalHost(one))));
+  return new Set([...own, ...machine.flat().map(toCanonicalHost)]);
 }
 
 /** Lists the hosts of the cluster endpoint in the configurations of these nodes, without duplicates. */
 export function listClusterEndpoints({ survey }: PlanInput, nodes: readonly NodeLabel[]): readonly string[] {
   const endpoints = nodes.flatMap(
-    ({ address }) => lastValue(surveyOf(survey, address).configuration)?.clusterEndpoint || [],
+    ({ address }) => lastValue(getNodeSurvey(survey, address).configuration)?.clusterEndpoint || [],
   );
-  return [...new Set(endpoints.map(hostOf))];
+  return [...new Set(endpoints.map(toCanonicalHost))];
 }
 
 /**
@@ -148,7 +149,7 @@ export function checkClusterEndpoint(
   until = 'while it is down',
   remedy = 'if that matters, use a virtual IP or load balancer as the cluster endpoint',
 ): Finding | null {
-  const owner = nodes.find((node) => hostsOf(node, input).has(host));
+  const owner = nodes.find((node) => listNodeHosts(node, input).has(host));
   if (!owner) return null;
   return finding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
 }

@@ -1,6 +1,6 @@
 import { talosctlLine } from '../command-line.ts';
 import { clusterEtcdCheck, etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import { remedyOf } from '../doctor/finding.ts';
+import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { forAll } from './answers.ts';
 import { etcdUnknownKey, findEtcdBlockers } from './etcd.ts';
@@ -27,7 +27,7 @@ function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
     ...listEtcdMemberProblems(etcd).map((one) => ({
       kind: one.name,
       reason: one.sentence,
-      remedy: remedyOf(one),
+      remedy: formatRemedyClause(one),
       member: one.member,
     })),
   ];
@@ -96,7 +96,7 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): 
       : finding('blocked', unknown, etcdUnknown(etcd)?.hint ?? null);
   }
   const [lost] = policy.needsWorkingNode ? clusterEtcdCheck(etcd).findings : [];
-  if (lost) return finding('blocked', lost.text, remedyOf(lost));
+  if (lost) return finding('blocked', lost.text, formatRemedyClause(lost));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
     return finding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { address, key });

@@ -1,11 +1,11 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { timeSince } from '../age.ts';
 import { talosctlLine } from '../command-line.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import { isVersion } from '../minors.ts';
 import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { talosVersionOf } from '../node-facts.ts';
-import { isTransitionalStage, notByWaiting, stuckOf } from '../on-the-way.ts';
+import { getTalosVersion } from '../node-facts.ts';
+import { explainStuckBoot, isTransitionalStage, notByWaiting } from '../on-the-way.ts';
 import { forAll, type NodeLabel } from './answers.ts';
 import { virtualHosts } from './endpoint.ts';
 import { finding } from './finding.ts';
@@ -31,7 +31,7 @@ function chooseSilenceRemedy(isWorker: boolean, part: NodePart | undefined): str
 }
 
 /** A single failure may be a lost packet, and the node will be tried again. */
-function silenceOf({ record, part }: CheckedNode, now: number): NodeOutcome {
+function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutcome {
   const { contact, address } = record;
   if (contact.state === 'answering') return null;
   if (!isSilent(record)) return 'reading';
@@ -46,9 +46,9 @@ function silenceOf({ record, part }: CheckedNode, now: number): NodeOutcome {
   return finding('blocked', reason, chooseSilenceRemedy(isWorker, part), about);
 }
 
-function versionOf({ record, part }: CheckedNode, policy: DownPolicy): NodeOutcome {
+function checkVersionKnown({ record, part }: CheckedNode, policy: DownPolicy): NodeOutcome {
   const { address, facts } = record;
-  const [name, version, error] = [nodeName(record), talosVersionOf(record), errorOf(facts.version)];
+  const [name, version, error] = [nodeName(record), getTalosVersion(record), getLoadError(facts.version)];
   if (version !== null && (isVersion(version) || !policy.needsWorkingNode)) {
     if (!error) return null;
     // The last known version proves nothing, because the node may have been upgraded since.
@@ -67,11 +67,11 @@ function versionOf({ record, part }: CheckedNode, policy: DownPolicy): NodeOutco
 }
 
 /** The quorum rule depends on the role. If a plan continues without it, the node counts as a control plane. */
-function roleOf(record: NodeRecord, policy: DownPolicy): NodeOutcome {
+function checkRoleKnown(record: NodeRecord, policy: DownPolicy): NodeOutcome {
   const { address, facts } = record;
   if (roleOfNode(record) !== null || !policy.needsWorkingNode) return null;
   if (facts.machineType.status === 'loading') return 'reading';
-  const reason = errorOf(facts.machineType)?.message ?? 'it does not report its type';
+  const reason = getLoadError(facts.machineType)?.message ?? 'it does not report its type';
   return finding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${reason}`, null, {
     address,
   });
@@ -79,7 +79,7 @@ function roleOf(record: NodeRecord, policy: DownPolicy): NodeOutcome {
 
 /** When the holder of a virtual IP goes down, the next command to that address reaches another machine. */
 function virtualName(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
-  if (!virtual.has(hostOf(address))) return null;
+  if (!virtual.has(toCanonicalHost(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
   return finding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
     address,
@@ -113,10 +113,10 @@ export function checkNodes(
   const results = nodes.map((node) => {
     const named = { address: node.record.address, name: nodeName(node.record) };
     const outcome =
-      silenceOf(node, input.now) ??
+      checkNodeResponds(node, input.now) ??
       virtualName(virtual, named) ??
-      versionOf(node, policy) ??
-      roleOf(node.record, policy) ??
+      checkVersionKnown(node, policy) ??
+      checkRoleKnown(node.record, policy) ??
       checkMore(node);
     return { ...named, outcome };
   });
@@ -143,7 +143,7 @@ export function checkStage(record: NodeRecord, now: number, policy: DownPolicy):
   const stage = lastValue(facts.machineStatus)?.stage ?? 'running';
   // A silent node may stay in its last stage for long, and `checkNodes` reports the silence.
   if (stage === 'running' || isSilent(record)) return [];
-  const stuck = stuckOf(record, now);
+  const stuck = explainStuckBoot(record, now);
   if (stuck !== null) return [finding('warning', `${name} is stuck: ${stuck}`, notByWaiting, { address })];
   if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
   const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;

@@ -120,7 +120,7 @@ export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): Ku
       ...(isForGood && { isForGood }),
     });
   }
-  const places = placesOf(nodes, evicted);
+  const places = computePodDestinations(nodes, evicted);
   const slow = evicted.flatMap(({ node, namespace, name, graceSeconds: seconds }) =>
     node === null || seconds === undefined ? [] : [{ node, pod: `${namespace}/${name}`, seconds }],
   );
@@ -152,7 +152,10 @@ function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledN
 const withoutOne = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
 
 /** Works out where each node's evicted `pods` can move. Returns null if no taint or selector restricts them. */
-function placesOf(nodes: readonly LabelledNode[], pods: readonly Pod[]): Readonly<Record<string, PodPlaces>> | null {
+function computePodDestinations(
+  nodes: readonly LabelledNode[],
+  pods: readonly Pod[],
+): Readonly<Record<string, PodPlaces>> | null {
   const open = nodes.filter(isOpen);
   const isTainted = open.some(({ taints = [] }) => taints.length > 0);
   if (!isTainted && !pods.some(({ nodeTerms }) => nodeTerms)) return null;

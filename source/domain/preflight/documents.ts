@@ -1,5 +1,5 @@
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
-import { isFrom, minorOf } from '../minors.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
+import { getMinorVersion, isFrom } from '../minors.ts';
 import { listed } from '../words.ts';
 import type { MachineConfiguration } from './survey.ts';
 
@@ -62,7 +62,7 @@ export function unknownDocuments(kinds: readonly string[], version: string | nul
 export function findDocumentBlocker(name: string, kinds: readonly string[], version: string): string | null {
   const unknown = unknownDocuments(kinds, version);
   if (unknown.length === 0) return null;
-  const talos = `Talos ${minorOf(version) ?? version}`;
+  const talos = `Talos ${getMinorVersion(version) ?? version}`;
   return `${talos} would never respond again on ${name}: it does not know ${listed(unknown)}`;
 }
 
@@ -80,10 +80,11 @@ export function findDowngradeConfigBlocker(
   previous: string,
 ): string | null {
   const blocker = findDocumentBlocker(name, lastValue(configuration)?.documents ?? [], previous);
-  const mayHaveOthers = isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
+  const mayHaveOthers =
+    isFrom(firstWithDocuments, running) === true && getMinorVersion(previous) !== getMinorVersion(running ?? '');
   if (blocker !== null || !mayHaveOthers) return blocker;
-  const reason = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
+  const reason = configuration.status === 'loading' ? 'it is not read yet' : getLoadError(configuration)?.message;
   return reason === undefined
     ? null
-    : `unknown whether Talos ${minorOf(previous) ?? previous} can read the configuration of ${name}: ${reason}`;
+    : `unknown whether Talos ${getMinorVersion(previous) ?? previous} can read the configuration of ${name}: ${reason}`;
 }

@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from '../address.ts';
+import { isAddress, toCanonicalHost } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, roleOfNode, triesUntilUnhealthy } from '../node.ts';
 import { isForeignEndpoint } from '../own-endpoint.ts';
@@ -27,7 +27,7 @@ export function endpointFor(address: string, input: PlanInput): EndpointChoice {
   const { endpoints, endpoint: inUse } = input;
   const usedFirst = [...endpoints].sort((a, b) => Number(b === inUse) - Number(a === inUse));
   const choices = usedFirst.flatMap((endpoint) => {
-    const kind = kindOf(endpoint, address, input);
+    const kind = classifyEndpoint(endpoint, address, input);
     return kind === 'none' ? [] : [{ endpoint, kind }];
   });
   const [best] = choices.sort((a, b) => byWorth.indexOf(a.kind) - byWorth.indexOf(b.kind));
@@ -46,25 +46,25 @@ interface Hosts {
 /** Returns the virtual IPs from all machine configurations read so far. */
 export function virtualHosts({ nodes }: Survey): ReadonlySet<string> {
   const configurations = Object.values(nodes).map(({ configuration }) => lastValue(configuration));
-  return new Set(configurations.flatMap((one) => one?.virtualAddresses.map(hostOf) ?? []));
+  return new Set(configurations.flatMap((one) => one?.virtualAddresses.map(toCanonicalHost) ?? []));
 }
 
 /** The index is needed for each of possibly hundreds of nodes, so it is built only once per input. */
 const known = new WeakMap<PlanInput, Hosts>();
 
-function hostsOf(input: PlanInput): Hosts {
+function getHostIndex(input: PlanInput): Hosts {
   const hosts = known.get(input) ?? collectHosts(input);
   known.set(input, hosts);
   return hosts;
 }
 
 function collectHosts({ nodes, survey, memberAddresses }: PlanInput): Hosts {
-  const machines = memberAddresses.map((addresses) => addresses.map(hostOf));
-  const machineOf = new Map(machines.flatMap((own) => own.map((host) => [host, own] as const)));
+  const machines = memberAddresses.map((addresses) => addresses.map(toCanonicalHost));
+  const addressesByHost = new Map(machines.flatMap((own) => own.map((host) => [host, own] as const)));
   const owners = new Map<string, NodeRecord>();
   for (const node of nodes) {
-    const own = [node.address, ...node.announced.addresses].map(hostOf);
-    for (const host of [...own, ...own.flatMap((one) => machineOf.get(one) ?? [])]) {
+    const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
+    for (const host of [...own, ...own.flatMap((one) => addressesByHost.get(one) ?? [])]) {
       if (!owners.has(host)) owners.set(host, node);
     }
   }
@@ -72,14 +72,14 @@ function collectHosts({ nodes, survey, memberAddresses }: PlanInput): Hosts {
 }
 
 /** Returns `none` for a machine that cannot forward calls. */
-function kindOf(endpoint: string, address: string, input: PlanInput): EndpointKind {
-  const host = hostOf(endpoint);
+function classifyEndpoint(endpoint: string, address: string, input: PlanInput): EndpointKind {
+  const host = toCanonicalHost(endpoint);
   const isInUse = endpoint === input.endpoint;
-  const { virtual, owners, listed } = hostsOf(input);
+  const { virtual, owners, listed } = getHostIndex(input);
   if (virtual.has(host)) return 'virtual';
   const owner = owners.get(host);
-  const target = owners.get(hostOf(address));
-  if (host === hostOf(address) || (target && (owner === target || isNameOf(target, host)))) {
+  const target = owners.get(toCanonicalHost(address));
+  if (host === toCanonicalHost(address) || (target && (owner === target || isNodeHostname(target, host)))) {
     return 'the node itself';
   }
   if (owner) return canPassOn(owner, isInUse) ? 'another node' : 'none';
@@ -90,9 +90,9 @@ function kindOf(endpoint: string, address: string, input: PlanInput): EndpointKi
 }
 
 /** Host names are not resolved, so only the node's own host name counts as a match. */
-function isNameOf(node: NodeRecord, host: string): boolean {
+function isNodeHostname(node: NodeRecord, host: string): boolean {
   const hostname = lastValue(node.facts.hostname) ?? node.announced.hostname;
-  return hostname !== null && hostOf(hostname) === host;
+  return hostname !== null && toCanonicalHost(hostname) === host;
 }
 
 /** Only control planes forward calls. A node of unknown role counts if it is the endpoint in use. */
@@ -103,10 +103,10 @@ function canPassOn(node: NodeRecord, isInUse: boolean): boolean {
 
 /** Lists the other endpoint nodes whose role is still being read. They may turn out to be usable. */
 export function undecidedEndpoints(address: string, input: PlanInput): readonly string[] {
-  const { owners } = hostsOf(input);
-  const target = owners.get(hostOf(address));
+  const { owners } = getHostIndex(input);
+  const target = owners.get(toCanonicalHost(address));
   return input.endpoints.flatMap((endpoint) => {
-    const owner = owners.get(hostOf(endpoint));
+    const owner = owners.get(toCanonicalHost(endpoint));
     if (!owner || owner === target || roleOfNode(owner) !== null) return [];
     const isLoading = owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
     return isLoading ? [owner.address] : [];

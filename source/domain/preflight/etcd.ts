@@ -1,7 +1,7 @@
 import { etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { EtcdSummary, MemberCondition } from '../etcd.ts';
 import type { Role } from '../node.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 
 export const etcdUnknownKey = 'etcd-unknown';
 
@@ -59,7 +59,7 @@ export function findEtcdBlockers(etcd: EtcdSummary, loss: Loss): EtcdBlockers {
     : listEtcdMemberProblems(etcd).filter(
         ({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id),
       );
-  const rest = restOf(members, loss);
+  const rest = computeRemainingQuorum(members, loss);
   const isOnly = members.filter(({ learner }) => !learner).every((member) => member === own);
   if (own && isOnly) {
     return {
@@ -80,18 +80,18 @@ export function findEtcdBlockers(etcd: EtcdSummary, loss: Loss): EtcdBlockers {
 /** If earlier nodes have already cost the quorum, the other members are unhealthy as a result and are not reported. */
 function isLostBefore(members: readonly MemberCondition[], { down }: Loss): boolean {
   const voters = members.filter(({ learner }) => !learner);
-  return !quorumOf(voters.length, voters.filter(({ id }) => !down.includes(id)).length).held;
+  return !computeQuorum(voters.length, voters.filter(({ id }) => !down.includes(id)).length).held;
 }
 
 /** A worker has no vote. But if etcd has already lost quorum, its pods cannot start elsewhere. */
 function ofWorker(members: readonly MemberCondition[], { name, down }: Loss): EtcdBlockers {
   const voters = members.filter(({ learner }) => !learner);
   const healthy = voters.filter((member) => member.healthy && !down.includes(member.id)).length;
-  const rest = { voters: voters.length, healthy, ...quorumOf(voters.length, healthy) };
+  const rest = { voters: voters.length, healthy, ...computeQuorum(voters.length, healthy) };
   return rest.held ? nothing : { ...nothing, breaks: describeQuorumLoss(rest, name) };
 }
 
-function restOf(members: readonly MemberCondition[], { memberId, leaves, down }: Loss): Rest {
+function computeRemainingQuorum(members: readonly MemberCondition[], { memberId, leaves, down }: Loss): Rest {
   const voters = members.filter(({ learner }) => !learner);
   const others = voters.filter(({ id }) => id !== memberId);
   const isOwnVote = others.length < voters.length;
@@ -99,7 +99,7 @@ function restOf(members: readonly MemberCondition[], { memberId, leaves, down }:
   // If the node's own member is unknown, it may be one of the healthy ones.
   const healthy = Math.max(0, known - (isOwnVote || memberId !== null ? 0 : 1));
   const count = leaves && isOwnVote ? others.length : voters.length;
-  return { voters: count, healthy, ...quorumOf(count, healthy) };
+  return { voters: count, healthy, ...computeQuorum(count, healthy) };
 }
 
 const formatMemberCounts = ({ healthy, voters, needed }: Rest): string =>

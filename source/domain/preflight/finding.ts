@@ -1,4 +1,4 @@
-import type { Check, CheckStatus, OverrideOf } from './plan.ts';
+import type { BlockerOverride, Check, CheckStatus } from './plan.ts';
 import type { Finding } from './survey.ts';
 
 /** Without an address, the finding is about the cluster. A blocker with a `key` can be overridden. */
@@ -39,7 +39,7 @@ export function overridable(
 function withOverrides<Id extends string>(
   check: Id,
   findings: readonly Finding[],
-  overrides: readonly OverrideOf<Id, string | null>[],
+  overrides: readonly BlockerOverride<Id, string | null>[],
 ): readonly Finding[] {
   const own = overrides.filter((one) => one.check === check);
   return findings.map((source) => ({
@@ -64,7 +64,7 @@ export interface CheckFindings<Id> {
   readonly skipped?: string;
 }
 
-function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: boolean): CheckStatus {
+function deriveCheckStatus(findings: readonly Finding[], isReading: boolean, isNeeded: boolean): CheckStatus {
   if (findings.some(({ status, isOverridden }) => status === 'blocked' && !isOverridden)) return 'blocked';
   if (isReading) return 'reading';
   if (findings.length > 0) return 'warning';
@@ -74,11 +74,11 @@ function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: bo
 /** A check can block before everything has been read, but it can pass only afterwards. */
 export function checkFrom<Id extends string>(
   source: CheckFindings<Id>,
-  overrides: readonly OverrideOf<Id, string | null>[],
+  overrides: readonly BlockerOverride<Id, string | null>[],
 ): Omit<Check, 'id'> & { readonly id: Id } {
   const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = source;
   const findings = withOverrides(id, source.findings, overrides);
-  const status = statusOf(findings, reading !== null, isNeeded);
+  const status = deriveCheckStatus(findings, reading !== null, isNeeded);
   const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
   const named = first ?? findings[0];
   const defaultSummary = status === 'skipped' ? skipped : passed;

@@ -10,14 +10,14 @@ import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
 /** Returns the node's own view of its Kubernetes Node object. */
-export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
+export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
   const node = nodes.find((candidate) => candidate.address === address);
   return node ? asOfNow(node, node.facts.kubernetes) : loading;
 }
 
 /** Falls back to the node's own name. */
 export function kubernetesName(input: PlanInput, node: { readonly address: string; readonly name: string }): string {
-  return lastValue(kubernetesOf(input, node.address))?.name ?? node.name;
+  return lastValue(getKubernetesNodeFact(input, node.address))?.name ?? node.name;
 }
 
 /** Uses both the doctor's findings and the Kubernetes API, which may report the condition earlier. */

@@ -1,32 +1,32 @@
 import { talosctlLine } from '../command-line.ts';
 import { placeChanges } from '../history.ts';
-import { type Installations, installationsOf, type NextBoot, nextBootOf } from '../installations.ts';
+import { type Installations, inferInstallations, type NextBoot, predictNextBoot } from '../installations.ts';
 import type { NodeRecord } from '../node.ts';
-import { talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { finding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
-import { type Finding, type Survey, surveyOf } from './survey.ts';
+import { type Finding, getNodeSurvey, type Survey } from './survey.ts';
 
 /** Returns null if the version is unknown. A stale value is ignored because it may be from an earlier boot. */
-export function defaultVersionOf(survey: Survey, address: string): string | null {
-  const { defaultVersion } = surveyOf(survey, address);
+export function getDefaultBootVersion(survey: Survey, address: string): string | null {
+  const { defaultVersion } = getNodeSurvey(survey, address);
   return defaultVersion.status === 'ok' ? defaultVersion.value : null;
 }
 
-function recordedOf({ survey: { past }, nodes }: PlanInput, record: NodeRecord): Installations {
-  const [at, version] = [bootedAt(record), talosVersionOf(record)];
+function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record: NodeRecord): Installations {
+  const [at, version] = [bootedAt(record), getTalosVersion(record)];
   if (!past || at === null) return { other: null, upgrade: null };
   const changes = placeChanges(past.changes, nodes).filter(({ node }) => node === record.address);
-  return installationsOf(changes, past.boots[record.address] ?? [], { at, version });
+  return inferInstallations(changes, past.boots[record.address] ?? [], { at, version });
 }
 
 /** Returns null unless there is evidence that the next boot starts another version. */
 export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | null {
-  const running = talosVersionOf(record);
-  const defaultVersion = defaultVersionOf(input.survey, record.address);
+  const running = getTalosVersion(record);
+  const defaultVersion = getDefaultBootVersion(input.survey, record.address);
   if (running === null || running === defaultVersion) return null;
-  return nextBootOf(running, defaultVersion, recordedOf(input, record));
+  return predictNextBoot(running, defaultVersion, getRecordedInstallations(input, record));
 }
 
 /** Returns the version that a rollback boots, if known. `isRead` means that the machine itself confirms it. */
@@ -34,10 +34,10 @@ export function rollbackTarget(
   input: PlanInput,
   record: NodeRecord,
 ): { readonly version: string; readonly isRead: boolean } | null {
-  const [running, defaultVersion] = [talosVersionOf(record), defaultVersionOf(input.survey, record.address)];
+  const [running, defaultVersion] = [getTalosVersion(record), getDefaultBootVersion(input.survey, record.address)];
   if (running === null) return null;
   if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
-  const { other, upgrade } = recordedOf(input, record);
+  const { other, upgrade } = getRecordedInstallations(input, record);
   // After an upgrade that has not booted, it is unknown which installation is the default.
   return other === null || (upgrade !== null && defaultVersion === null) ? null : { version: other, isRead: false };
 }
@@ -54,7 +54,7 @@ export function nextBootFindings(
 ): readonly Finding[] {
   const next = nextBootIn(input, record);
   if (next === null) return [];
-  const [{ address }, { version }, running] = [record, next, talosVersionOf(record)];
+  const [{ address }, { version }, running] = [record, next, getTalosVersion(record)];
   const rollback = talosctlLine('-n', address, 'rollback');
   const effect = isUpgrade
     ? `an upgrade deletes ${running}, which runs, and keeps ${version}`

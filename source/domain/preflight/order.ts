@@ -17,17 +17,17 @@ interface Place {
   readonly place: string | null;
 }
 
-const addressesOf = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
+const getAddresses = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
 
 /** Returns the control planes' addresses in list order, with `last` moved to the end. */
 function controlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
-  const addresses = addressesOf(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
+  const addresses = getAddresses(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
   return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
 }
 
 /** Nodes with an unknown role come last, because they may be control planes. */
 function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuestion): readonly string[] {
-  const ofRole = (role: Role | null) => addressesOf(nodes.filter((node) => roleOfNode(node) === role));
+  const ofRole = (role: Role | null) => getAddresses(nodes.filter((node) => roleOfNode(node) === role));
   const [first, workers] = [controlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
   const known = choices.order === 'controlplanes-first' ? [...first, ...workers] : [...workers, ...first];
   return [...known, ...ofRole(null)];

@@ -1,8 +1,8 @@
 import { talosctlLine } from '../command-line.ts';
 import type { Pending } from '../drift/node-drift.ts';
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import { finding } from './finding.ts';
-import { type Finding, type MachineConfiguration, type Survey, surveyOf } from './survey.ts';
+import { type Finding, getNodeSurvey, type MachineConfiguration, type Survey } from './survey.ts';
 
 interface NamedNode {
   readonly name: string;
@@ -30,14 +30,14 @@ function knownFindings(configuration: PendingConfiguration, { name, address }: N
 /** Warns if a configuration is staged or on trial, and also if the configuration cannot be read. */
 export function bootFindings(configuration: PendingConfiguration, node: NamedNode): readonly Finding[] {
   const { name, address } = node;
-  const error = errorOf(configuration);
+  const error = getLoadError(configuration);
   if (!error) return knownFindings(configuration, node);
   const reason = `unknown whether ${name} has a configuration staged or on trial: ${error.message}`;
   return [finding('warning', reason, null, { address })];
 }
 
 export const pendingFindings = (survey: Survey, node: NamedNode): readonly Finding[] =>
-  knownFindings(surveyOf(survey, node.address).configuration, node);
+  knownFindings(getNodeSurvey(survey, node.address).configuration, node);
 
 export const pendingOrUnknown = (survey: Survey, node: NamedNode): readonly Finding[] =>
-  bootFindings(surveyOf(survey, node.address).configuration, node);
+  bootFindings(getNodeSurvey(survey, node.address).configuration, node);

@@ -36,14 +36,14 @@ export const noChoices: Choices = {
 };
 
 /** This identifies an overridden finding by its check, node and key. */
-export interface OverrideOf<Id, Address> {
+export interface BlockerOverride<Id, Address> {
   readonly check: Id;
   readonly address: Address;
   /** This is the finding's key. Older journals have none, and the override then covers the whole check. */
   readonly key?: string | undefined;
 }
 
-export type Override = OverrideOf<CheckId, string>;
+export type Override = BlockerOverride<CheckId, string>;
 
 export interface PlanInput {
   readonly now: number;

@@ -1,7 +1,7 @@
-import { errorOf, lastValue } from '../loaded.ts';
-import { isFrom, minorDistance, minorOf } from '../minors.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
+import { getMinorVersion, isFrom, minorDistance } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
-import { isControlPlane, isKubeletStopped, talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
 import { endpointFor } from './endpoint.ts';
 import type {
   KubernetesStep,
@@ -12,14 +12,14 @@ import type {
   TalosStep,
   UpgradePath,
 } from './plan.ts';
-import { surveyOf, type TalosctlProgram } from './survey.ts';
+import { getNodeSurvey, type TalosctlProgram } from './survey.ts';
 
 /**
  * Picks the talosctl configured for the node's minor, or else the default one, which is first in `programs`.
  * @throws RangeError if `programs` is empty
  */
 export function programFor(nodeVersion: string | null, programs: readonly TalosctlProgram[]): TalosctlProgram {
-  const minor = nodeVersion === null ? null : minorOf(nodeVersion);
+  const minor = nodeVersion === null ? null : getMinorVersion(nodeVersion);
   const own = minor === null ? undefined : programs.find((program) => program.minor === minor);
   const program = own ?? programs.find((candidate) => candidate.minor === null) ?? programs[0];
   if (!program) throw new RangeError('no talosctl is configured');
@@ -29,8 +29,8 @@ export function programFor(nodeVersion: string | null, programs: readonly Talosc
 /** This compares the versions of talosctl and a node's Talos. More than one minor apart is `too far`. */
 type Skew = 'same' | 'adjacent' | 'too far' | 'not known';
 
-export function skewOf({ version }: TalosctlProgram, nodeVersion: string | null): Skew {
-  const [client, node] = [minorOf(lastValue(version) ?? ''), minorOf(nodeVersion ?? '')];
+export function getVersionSkew({ version }: TalosctlProgram, nodeVersion: string | null): Skew {
+  const [client, node] = [getMinorVersion(lastValue(version) ?? ''), getMinorVersion(nodeVersion ?? '')];
   if (client === null || node === null) return 'not known';
   const distance = Math.abs(minorDistance(client, node));
   if (distance === 0) return 'same';
@@ -61,7 +61,7 @@ const waiting = ['--wait', '--timeout', '30m'];
  */
 export function upgradeCommand(input: UpgradeCommandInput): readonly string[] | null {
   const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
-  if (minorOf(nodeVersion) === null) return null;
+  if (getMinorVersion(nodeVersion) === null) return null;
   const upgrade = ['upgrade', '--image', image];
   const isNewProgram = isFrom('1.13', talosctlVersion) === true;
   const progress = isNewProgram ? ['--progress', 'plain'] : [];
@@ -89,7 +89,7 @@ export const ownProgram = 'talos-tui';
 export function commandOn(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
   const { endpoint } = endpointFor(node.address, input);
   if (endpoint === null) return null;
-  const { path } = programFor(talosVersionOf(node), input.survey.cluster.programs);
+  const { path } = programFor(getTalosVersion(node), input.survey.cluster.programs);
   return { program: path, command, endpoint, node: node.address };
 }
 
@@ -104,9 +104,9 @@ function isCordoned(input: PlanInput, node: NodeRecord): boolean {
  * Returns null to skip the drain: nothing could uncordon a sole control plane, a drain would remove an administrator's
  * cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/dev/talos.md, "Upgrades").
  */
-function drainOf(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
+function chooseDrainOptions(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
   const isOnlyControlPlane = isControlPlane(node) && input.nodes.filter(isControlPlane).length === 1;
-  const isUnreachable = errorOf(input.survey.cluster.kubernetes) !== null;
+  const isUnreachable = getLoadError(input.survey.cluster.kubernetes) !== null;
   if (isOnlyControlPlane || isUnreachable || isCordoned(input, node) || isKubeletStopped(node)) return null;
   return { timeoutSeconds: input.choices.drainTimeout };
 }
@@ -116,8 +116,8 @@ function drainOf(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds:
  * its boot loader or configuration is unknown, `--legacy` is the safe choice.
  */
 function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
-  if (isFrom('1.13', talosVersionOf(node)) !== true) return false;
-  const { security, configuration } = surveyOf(input.survey, node.address);
+  if (isFrom('1.13', getTalosVersion(node)) !== true) return false;
+  const { security, configuration } = getNodeSurvey(input.survey, node.address);
   const state = lastValue(security);
   const isUki = state?.bootedWithUki ?? state?.secureBoot ?? false;
   const read = lastValue(configuration);
@@ -128,22 +128,22 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
   return !isUki && mayHaveArguments;
 }
 
-export function upgradeOf(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
-  const nodeVersion = talosVersionOf(node);
+export function planUpgradeCommand(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
+  const nodeVersion = getTalosVersion(node);
   if (nodeVersion === null) return null;
   const program = programFor(nodeVersion, input.survey.cluster.programs);
   const command = upgradeCommand({
     nodeVersion,
     talosctlVersion: lastValue(program.version),
     image,
-    drain: drainOf(input, node),
+    drain: chooseDrainOptions(input, node),
     isLegacyForced: isLegacyForced(input, node),
   });
   return command && commandOn(input, node, command);
 }
 
 /** The pull uses the same endpoint and talosctl as the upgrade. */
-function pullOf({ command, image }: NodePlan): PlannedCommand | null {
+function planPullCommand({ command, image }: NodePlan): PlannedCommand | null {
   return command && image?.image ? { ...command, command: pullCommand(image.image) } : null;
 }
 
@@ -206,7 +206,7 @@ export function plannedSteps(
   if (!step || going.length === 0) return [];
   // The gate is the same for all nodes and slow to compute for hundreds of them, so it is built once.
   const gate = gateCommand(input);
-  const before = [plannedSnapshot(input, step.from), ...going.map(pullOf)].filter(isCommand);
+  const before = [plannedSnapshot(input, step.from), ...going.map(planPullCommand)].filter(isCommand);
   return [
     { title: 'Before the first node', commands: before },
     ...going.flatMap((node, index): readonly PlannedStep[] => {

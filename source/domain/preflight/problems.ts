@@ -1,6 +1,6 @@
 import { apiServerKey } from '../doctor/api-server.ts';
 import { checksOfNode } from '../doctor/diagnose.ts';
-import { type DoctorFinding, findingsOf } from '../doctor/finding.ts';
+import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { liveView } from '../doctor/patient.ts';
 import { findingKinds, isProblem } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
@@ -14,7 +14,7 @@ const isRunning = (node: NodeRecord): boolean =>
 
 /** Unlike the doctor, a plan also counts problems that are muted or are normal just after a boot. */
 function problemsOn(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
-  const own = findingsOf(checksOfNode({ ...liveView(node, now), member: undefined, etcd })).filter(isProblem);
+  const own = collectFindings(checksOfNode({ ...liveView(node, now), member: undefined, etcd })).filter(isProblem);
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
   return [...own, ...problems.filter(isNew)];
 }

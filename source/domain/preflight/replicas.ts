@@ -1,4 +1,4 @@
-import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
@@ -7,7 +7,7 @@ import type { KubernetesReport } from './survey.ts';
 type Fate = 'last' | 'with the others' | 'unknown' | 'safe';
 
 /** Groups the names of a node's data by risk. `node` and the `earlier` lost nodes are Kubernetes names. */
-export function fatesOf(
+export function groupDataByRisk(
   { copies }: StorageState,
   node: string,
   earlier: readonly string[],
@@ -16,14 +16,14 @@ export function fatesOf(
     copies.filter((copy) => earlier.includes(copy.node)),
     ({ subject }) => subject,
   );
-  const fateOf = ({ subject, elsewhere }: DataCopy): Fate => {
+  const getRisk = ({ subject, elsewhere }: DataCopy): Fate => {
     if (elsewhere === null) return 'unknown';
     if (elsewhere === 0) return 'last';
     return elsewhere > (lost.get(subject)?.length ?? 0) ? 'safe' : 'with the others';
   };
   const own = Map.groupBy(
     copies.filter((copy) => copy.node === node),
-    fateOf,
+    getRisk,
   );
   return new Map([...own].map(([fate, same]) => [fate, [...new Set(same.map(({ subject }) => subject))]]));
 }
@@ -47,7 +47,7 @@ export function lostReplicas(
 ): readonly string[] {
   const { storage = [], uncheckedStorage = [], unread } = lastValue(kubernetes) ?? {};
   const unknown = (problem: string) => `unknown whether ${node} has the last replica of a volume: ${problem}`;
-  const error = errorOf(kubernetes);
+  const error = getLoadError(kubernetes);
   // A stale report could call a replica safe although it is now the last one.
   if (error) return [unknown(error.message)];
   const unchecked = [
@@ -57,7 +57,7 @@ export function lostReplicas(
   const known = storage.flatMap((reading) => {
     const { title } = reading;
     if (!('state' in reading)) return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
-    const fates = fatesOf(reading.state, node, earlier);
+    const fates = groupDataByRisk(reading.state, node, earlier);
     return endings.flatMap(([fate, describe]) => {
       const subjects = fates.get(fate);
       return subjects ? [`${node} loses ${title} data ${describe(subjects)}`] : [];

@@ -1,11 +1,11 @@
 import type { Failure } from '../failure.ts';
 import { hash } from '../hash.ts';
-import { errorOf, lastValue } from '../loaded.ts';
+import { getLoadError, lastValue } from '../loaded.ts';
 import type { Damage, Hazard, StorageReading, StorageState } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
-import { fatesOf } from './replicas.ts';
+import { groupDataByRisk } from './replicas.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
 /** This is a node that goes down or is drained. */
@@ -32,11 +32,11 @@ const maxUngroupedConcerns = 3;
 
 type Concern = Pick<Damage, 'key' | 'subject' | 'message' | 'remedy'>;
 
-const kindOf = ({ key }: Concern): string => key.split('/', 2).join('/');
+const getConcernKind = ({ key }: Concern): string => key.split('/', 2).join('/');
 
 /** A group's key changes with its members, so that an override does not cover a new member. */
 function folded(concerns: readonly Concern[]): readonly Concern[] {
-  return [...Map.groupBy(concerns, kindOf)].flatMap(([kind, same]) => {
+  return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
     if (!first || same.length <= maxUngroupedConcerns) return same;
     const members = same.map(({ key }) => key).toSorted();
@@ -80,7 +80,7 @@ function ofState(state: StorageState, outages: readonly Outage[], first: Outage,
  * A cluster-wide problem blocks only the first node, and the run applies that override to all nodes.
  * @param mayBlock - false if no node stays up, so there is no availability to protect
  */
-export function storageFindingsOf(
+export function checkStorageSystems(
   { storage = [] }: KubernetesReport,
   outages: readonly Outage[],
   mayBlock: boolean,
@@ -103,7 +103,7 @@ function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly 
   return storage.flatMap((reading) =>
     outages.flatMap(({ address, kubernetes }, index) => {
       if (!('state' in reading)) return [];
-      const subjects = fatesOf(reading.state, kubernetes, names.slice(0, index)).get('with the others') ?? [];
+      const subjects = groupDataByRisk(reading.state, kubernetes, names.slice(0, index)).get('with the others') ?? [];
       const concerns = subjects.map((subject) => ({
         key: `${reading.id}/all-replicas/${subject}`,
         subject,
@@ -146,7 +146,7 @@ function unreachableFinding(input: PlanInput, { message, hint }: Failure): Findi
 export function outageFindings(input: PlanInput, outages: readonly Outage[], staysDown: boolean): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
-  const error = errorOf(kubernetes) ?? (report ? null : input.trouble);
+  const error = getLoadError(kubernetes) ?? (report ? null : input.trouble);
   if (outages.length === 0) return [];
   if (error) return [unreachableFinding(input, error)];
   if (!report) return [];
@@ -154,7 +154,7 @@ export function outageFindings(input: PlanInput, outages: readonly Outage[], sta
   const isAllDown = report.nodes.every(({ name }) => down.has(name)) && (staysDown || down.size === 1);
   const together = staysDown && !isAllDown ? togetherFindings(report, outages) : [];
   return [
-    ...storageFindingsOf(report, outages, !isAllDown),
+    ...checkStorageSystems(report, outages, !isAllDown),
     ...together,
     ...(isAllDown ? [] : uncheckedFindings(report, !staysDown)),
   ];

@@ -294,6 +294,6 @@ export function initialSurvey(programs: readonly Omit<TalosctlProgram, 'version'
   };
 }
 
-export function surveyOf({ nodes }: Survey, address: string): NodeSurvey {
+export function getNodeSurvey({ nodes }: Survey, address: string): NodeSurvey {
   return nodes[address] ?? unreadNode;
 }

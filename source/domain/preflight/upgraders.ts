@@ -7,7 +7,7 @@ import type { Finding, Upgrader } from './survey.ts';
 /** tuppr ignores an object with this annotation, whatever its value. */
 export const tupprSuspension = 'tuppr.home-operations.com/suspend';
 
-function remedyOf({ program, kind, name }: Upgrader): string {
+function getUpgraderRemedy({ program, kind, name }: Upgrader): string {
   const gate = 'to wait for it between nodes, set upgrade.gateCommand';
   if (program !== 'tuppr') return `${gate}; better, remove that plan first`;
   return `${gate}; better, suspend it: ${kubectlLine('annotate', kind.toLowerCase(), name, `${tupprSuspension}=true`)}`;
@@ -24,7 +24,7 @@ function upgraderFinding(upgrader: Upgrader, target: string | null): readonly Fi
   const reason = isSame
     ? `${who} also upgrades ${product}, and may work on another node at the same time`
     : `${who} keeps ${product} at ${version ?? 'its own version'}, and may undo this change`;
-  return [finding('warning', reason, remedyOf(upgrader))];
+  return [finding('warning', reason, getUpgraderRemedy(upgrader))];
 }
 
 /**

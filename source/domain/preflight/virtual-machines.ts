@@ -63,7 +63,7 @@ interface DrainTarget {
   readonly kubernetes: string;
 }
 
-const idOf = ({ namespace, name }: VirtualMachine): string => `${namespace}/${name}`;
+const getNamespacedName = ({ namespace, name }: VirtualMachine): string => `${namespace}/${name}`;
 
 function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
   const { namespace, name, node, onEviction } = machine;
@@ -73,9 +73,9 @@ function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): F
       : ['cannot migrate', 'set its evictionStrategy to LiveMigrateIfPossible and restart it'];
   return finding(
     mayBlock ? 'blocked' : 'warning',
-    `KubeVirt will block the drain of ${node}: the virtual machine ${idOf(machine)} ${problem}`,
+    `KubeVirt will block the drain of ${node}: the virtual machine ${getNamespacedName(machine)} ${problem}`,
     `stop the machine first, or ${fix}; for details, run: ${kubectlLine('describe', 'vmi', name, '-n', namespace)}`,
-    { address, key: `virtual-machine/${idOf(machine)}` },
+    { address, key: `virtual-machine/${getNamespacedName(machine)}` },
   );
 }
 
@@ -89,7 +89,7 @@ export function virtualMachineFindings(
   mayBlock: boolean,
 ): readonly Finding[] {
   const own = virtualMachines.filter(({ node, onEviction }) => node === kubernetes && onEviction !== 'moves');
-  const stopped = own.filter(({ onEviction }) => onEviction === 'stops').map(idOf);
+  const stopped = own.filter(({ onEviction }) => onEviction === 'stops').map(getNamespacedName);
   const reason = `the drain of ${kubernetes} shuts down virtual machines that do not migrate: ${listed(stopped)}`;
   return [
     ...own.filter(({ onEviction }) => onEviction !== 'stops').map((one) => refusal(one, address, mayBlock)),

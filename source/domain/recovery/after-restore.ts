@@ -1,6 +1,6 @@
-import { etcdServiceOf, hasGivenUpJoining } from '../bootstrap.ts';
+import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
 import { freshStatus } from '../etcd.ts';
-import { planesOf } from '../etcd-members.ts';
+import { groupControlPlanes } from '../etcd-members.ts';
 import { hasServiceFailed } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
@@ -13,7 +13,7 @@ import {
   unchangedMs,
 } from './restore-state.ts';
 
-function leaderOf(node: NodeRecord | undefined): string | null {
+function getEtcdLeaderId(node: NodeRecord | undefined): string | null {
   return (node && freshStatus(node)?.leaderId) ?? null;
 }
 
@@ -21,9 +21,9 @@ const isVoter = (node: NodeRecord): boolean => freshStatus(node)?.learner === fa
 
 /** Lists responding control planes that do not vote in the restored etcd. Returns null if it has no leader. */
 export function missingMembers(nodes: readonly NodeRecord[], restored: string): readonly NodeRecord[] | null {
-  const leader = leaderOf(nodes.find(({ address }) => address === restored));
+  const leader = getEtcdLeaderId(nodes.find(({ address }) => address === restored));
   if (leader === null) return null;
-  return planesOf(nodes).responding.filter((node) => !isVoter(node) || leaderOf(node) !== leader);
+  return groupControlPlanes(nodes).responding.filter((node) => !isVoter(node) || getEtcdLeaderId(node) !== leader);
 }
 
 /** A kubelet started before the restore knows newer revisions than now exist, so it misses changes. */
@@ -36,8 +36,8 @@ const staleKubelets = (nodes: readonly NodeRecord[], restoredAt: number): readon
     return node.contact.state === 'answering' && roleOfNode(node) === 'worker' && isOld;
   });
 
-function problemOf(node: NodeRecord, waitedMs: number): JoinProblem | null {
-  const service = etcdServiceOf(node);
+function findJoinProblem(node: NodeRecord, waitedMs: number): JoinProblem | null {
+  const service = getEtcdService(node);
   if (service && hasGivenUpJoining(service)) return 'gave up';
   // A voter follows another leader, or none, only for a moment during an election.
   if (isVoter(node)) return waitedMs < restoreLimits.broken ? null : 'old data';
@@ -60,11 +60,11 @@ export function afterRestore(
   const wasAdvised = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
     memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));
   for (const plane of missing) {
-    const problem = problemOf(plane, waitedMs);
+    const problem = findJoinProblem(plane, waitedMs);
     if (problem !== null && !wasAdvised(plane, problem)) return { kind: 'advise', plane, problem };
   }
   if (missing.length > 0) return { kind: 'wait', what: 'join', planes: missing };
-  const { silent } = planesOf(nodes);
+  const { silent } = groupControlPlanes(nodes);
   const restarting = silent.filter((node) => wasAdvised(node) && waitedMs < restoreLimits.restart);
   if (restarting.length > 0) return { kind: 'wait', what: 'restart', planes: restarting };
   const stale = staleKubelets(nodes, order.at);
@@ -75,7 +75,7 @@ export function afterRestore(
 
 /** Handles an etcd that has quorum without a restore. A wipe is reported if it is recent or the node has not rejoined. */
 export function withoutRestore({ nodes, orders, now }: RestoreObservation): RestoreStep {
-  const { responding, silent } = planesOf(nodes);
+  const { responding, silent } = groupControlPlanes(nodes);
   const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;
   const planes = [...responding, ...silent].filter((node) => {
     const at = orders.wipes.get(node.address) ?? 0;

@@ -1,7 +1,7 @@
-import { corruptionOf, isEtcdAlive, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
+import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isWellWithoutStatus } from '../etcd-members.ts';
 import { isContainer, type NodeRecord } from '../node.ts';
 import { afterRestore, missingMembers, withoutRestore } from './after-restore.ts';
-import { detailsOf, type EtcdOnPlane, etcdOn, isApartOn, isRestarting, waitsForClock } from './planes.ts';
+import { type EtcdOnPlane, etcdOn, getControlPlaneDetails, isApartOn, isRestarting, waitsForClock } from './planes.ts';
 import {
   type RestoreBlocker,
   type RestoreMemory,
@@ -29,8 +29,8 @@ interface Scene {
   readonly hasLeader: boolean;
 }
 
-function sceneOf(observation: RestoreObservation, memory: RestoreMemory): Scene {
-  const { responding, silent } = planesOf(observation.nodes);
+function buildRestoreContext(observation: RestoreObservation, memory: RestoreMemory): Scene {
+  const { responding, silent } = groupControlPlanes(observation.nodes);
   const where: Scene['where'] = (...states) => responding.filter((node) => states.includes(etcdOn(observation, node)));
   return {
     observation,
@@ -53,7 +53,7 @@ const blocked = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
 
 /** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
 function isCorrupt({ nodes }: RestoreObservation, { accepted }: RestoreMemory): boolean {
-  const corruption = corruptionOf(nodes);
+  const corruption = getCorruptionScope(nodes);
   return corruption === 'all' || corruption === 'unnamed' || (corruption === 'some' && accepted.includes('corrupt'));
 }
 
@@ -85,7 +85,7 @@ function checkPreconditions({
 }: Scene): RestoreStep | null {
   const staying = responding.filter((node) => etcdOn(observation, node) !== 'leaving');
   const isUnread = (node: NodeRecord): boolean =>
-    detailsOf(observation, node).isInit === null ||
+    getControlPlaneDetails(observation, node).isInit === null ||
     etcdOn(observation, node) === 'unread' ||
     (withData.includes(node) && isApartOn(observation, node) === null);
   // Waiting for a wiped machine would let it rejoin the corrupt etcd.
@@ -97,7 +97,7 @@ function checkPreconditions({
   return first(
     blocked(
       'init',
-      staying.filter((node) => detailsOf(observation, node).isInit),
+      staying.filter((node) => getControlPlaneDetails(observation, node).isInit),
     ),
     blocked('container', withData.filter(isContainer)),
     blocked('pull failed', where('pull failed')),
@@ -134,7 +134,7 @@ function whileMute({ observation, memory, where, withData, hasLeader }: Scene): 
  * control planes explain this only if most of them are down and they look like a whole cluster.
  */
 function mayHaveUnseen({ observation, where, hasLeader }: Scene): boolean {
-  const { responding, silent } = planesOf(observation.nodes);
+  const { responding, silent } = groupControlPlanes(observation.nodes);
   const [running, known] = [where('reports').length, responding.length + silent.length];
   return running > 0 && !hasLeader && (running * 2 > known || known % 2 === 0 || observation.isListIncomplete);
 }
@@ -183,7 +183,7 @@ function nextChange(scene: Scene): RestoreStep {
 }
 
 /** Returns the restore command that started the running etcd, or null if there is no recent one. */
-function orderOf({ now, orders: { restore } }: RestoreObservation, { isRestored }: RestoreMemory) {
+function findActiveRestoreCommand({ now, orders: { restore } }: RestoreObservation, { isRestored }: RestoreMemory) {
   return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume ? restore : null;
 }
 
@@ -197,10 +197,10 @@ export const isEtcdUsable = (observation: RestoreObservation, memory: RestoreMem
  */
 export function nextRestore(observation: RestoreObservation, memory: RestoreMemory): RestoreStep {
   if (isEtcdUsable(observation, memory)) {
-    const order = orderOf(observation, memory);
+    const order = findActiveRestoreCommand(observation, memory);
     return order ? afterRestore(observation, memory, order) : withoutRestore(observation);
   }
-  const scene = sceneOf(observation, memory);
+  const scene = buildRestoreContext(observation, memory);
   return (
     whileRestarting(scene) ??
     whileRestoring(scene) ??
@@ -218,10 +218,10 @@ export function nextRestore(observation: RestoreObservation, memory: RestoreMemo
  * them.
  */
 function progressKey(observation: RestoreObservation, memory: RestoreMemory): string {
-  const order = isEtcdUsable(observation, memory) ? orderOf(observation, memory) : null;
+  const order = isEtcdUsable(observation, memory) ? findActiveRestoreCommand(observation, memory) : null;
   if (order)
     return JSON.stringify(missingMembers(observation.nodes, order.address)?.map(({ address }) => address) ?? null);
-  const states = planesOf(observation.nodes).responding.map((node) => {
+  const states = groupControlPlanes(observation.nodes).responding.map((node) => {
     const state = etcdOn(observation, node);
     return [node.address, state === 'crashes' ? 'mute' : state];
   });
@@ -231,7 +231,7 @@ function progressKey(observation: RestoreObservation, memory: RestoreMemory): st
 /** A machine that responds is no longer lost, and the data of a wiped one no longer counts as saved. */
 export function updateRestoreProgress(memory: RestoreMemory, observation: RestoreObservation): RestoreMemory {
   const states = new Map(
-    planesOf(observation.nodes).responding.map((node) => [node.address, etcdOn(observation, node)]),
+    groupControlPlanes(observation.nodes).responding.map((node) => [node.address, etcdOn(observation, node)]),
   );
   const key = progressKey(observation, memory);
   const isNew = memory.unchanged?.key !== key;

@@ -1,8 +1,8 @@
-import { etcdServiceOf, hasGivenUpJoining } from '../bootstrap.ts';
+import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
 import { freshStatus, isEtcdApart } from '../etcd.ts';
 import { hasServiceFailed } from '../health.ts';
 import { lastValue, loading } from '../loaded.ts';
-import { compareMinors, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
 import { type PlaneDetails, type RestoreObservation, restoreLimits } from './restore-state.ts';
 
@@ -36,8 +36,10 @@ const unread: PlaneDetails = {
   configuration: loading,
 };
 
-export const detailsOf = ({ details }: Pick<RestoreObservation, 'details'>, { address }: NodeRecord): PlaneDetails =>
-  details.get(address) ?? unread;
+export const getControlPlaneDetails = (
+  { details }: Pick<RestoreObservation, 'details'>,
+  { address }: NodeRecord,
+): PlaneDetails => details.get(address) ?? unread;
 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
 export const isCrashing = (service: Service): boolean => service.state === 'Waiting' && hasServiceFailed(service);
@@ -59,7 +61,7 @@ export function showsEmptyEtcd(kernelLog: readonly string[]): boolean {
 }
 
 /** The messages come from `PreFunc` in Talos' system/services/etcd.go. */
-function failureOf(service: Service): EtcdOnPlane {
+function classifyEtcdFailure(service: Service): EtcdOnPlane {
   if (hasGivenUpJoining(service)) return 'empty';
   if (service.message.includes('failed to pull image')) return 'pull failed';
   return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
@@ -72,24 +74,24 @@ export function etcdOn(observation: RestoreObservation, node: NodeRecord): EtcdO
   const stage = lastValue(node.facts.machineStatus)?.stage ?? '';
   if (['resetting', 'rebooting', 'shutting down', 'upgrading'].includes(stage)) return 'leaving';
   if (freshStatus(node) !== null) return 'reports';
-  const service = etcdServiceOf(node);
+  const service = getEtcdService(node);
   if (!service) return lastValue(node.facts.services) ? 'starting' : 'unread';
   if (isCrashing(service)) return 'crashes';
-  if (service.state === 'Failed') return failureOf(service);
+  if (service.state === 'Failed') return classifyEtcdFailure(service);
   if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
   if (service.state !== 'Preparing') return 'mute';
   const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparesMs;
   if (isNew && !isRestarting(observation, node)) return 'starting';
-  const { hasImage } = detailsOf(observation, node);
+  const { hasImage } = getControlPlaneDetails(observation, node);
   if (hasImage === null) return 'unread';
   return hasImage ? 'empty' : 'pulling';
 }
 
 /** Returns null if it is unknown whether etcd has its own partition. */
 export function isApartOn(observation: Pick<RestoreObservation, 'details'>, node: NodeRecord): boolean | null {
-  const { volumes } = detailsOf(observation, node);
+  const { volumes } = getControlPlaneDetails(observation, node);
   if (volumes) return isEtcdApart(volumes);
-  const minor = minorOf(lastValue(node.facts.version)?.talosVersion ?? '');
+  const minor = getMinorVersion(lastValue(node.facts.version)?.talosVersion ?? '');
   return minor !== null && compareMinors(minor, '1.14') < 0 ? false : null;
 }
 

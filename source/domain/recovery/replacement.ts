@@ -1,4 +1,9 @@
-import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillChecking } from '../actions/dead-machine.ts';
+import {
+  deathUnconfirmed,
+  findMachineNodeObjects,
+  getMachineIdentifiers,
+  stillChecking,
+} from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
 import { talosTuiLine } from '../command-line.ts';
 import { durationText } from '../duration.ts';
@@ -22,7 +27,7 @@ export interface Remains {
   /** These are all Kubernetes Node objects. A stale list counts as unknown. */
   readonly objects: Loaded<readonly KubernetesMachine[]>;
   /** Lists what blocks a removal, e.g. a lack of quorum or a missing role. */
-  readonly blockersOf: (request: Removal) => readonly string[];
+  readonly findBlockers: (request: Removal) => readonly string[];
 }
 
 /** This covers the current session only. It is not stored, as the cluster itself shows what is left to do. */
@@ -73,19 +78,19 @@ function respondsMessage(name: string, member: MemberView | null): string {
 }
 
 const ownObjects = ({ node, nodes, member, objects }: Remains): readonly KubernetesMachine[] =>
-  objects.status === 'ok' ? nodeObjectsOf(silentMachineOf(node, member), objects.value, nodes) : [];
+  objects.status === 'ok' ? findMachineNodeObjects(getMachineIdentifiers(node, member), objects.value, nodes) : [];
 
-const targetOf = (request: Removal): string =>
+const getRemovalKey = (request: Removal): string =>
   request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;
 
 /** The dead member goes first, as it counts against quorum. Then go the Node objects, which keep volumes attached. */
-export function removalsOf(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
+export function listPendingRemovals(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
   const id = remains.member?.id ?? null;
   const all: readonly Removal[] = [
     ...(id !== null && remains.listed?.includes(id) ? [{ kind: 'remove member', memberId: id } as const] : []),
     ...ownObjects(remains).map(({ name }) => ({ kind: 'delete node', name }) as const),
   ];
-  return all.filter((request) => !removed.map(targetOf).includes(targetOf(request)));
+  return all.filter((request) => !removed.map(getRemovalKey).includes(getRemovalKey(request)));
 }
 
 function getKubernetesReadError({ objects }: Remains): string | null {
@@ -94,8 +99,8 @@ function getKubernetesReadError({ objects }: Remains): string | null {
 }
 
 /** Finds blockers that do not depend on Kubernetes. All removals are checked before the first one is made. */
-function blockerOf(remains: Remains, history: ReplacementHistory, now: number): Blocked | null {
-  const { node, member, listed, blockersOf } = remains;
+function findReplacementBlocker(remains: Remains, history: ReplacementHistory, now: number): Blocked | null {
+  const { node, member, listed, findBlockers } = remains;
   const name = nodeName(node);
   if (node.contact.state === 'answering') return blocked('responds', respondsMessage(name, member));
   if (!isGivenUp(node, now)) return blocked('refused', stillChecking(name));
@@ -106,7 +111,7 @@ function blockerOf(remains: Remains, history: ReplacementHistory, now: number): 
       `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${talosTuiLine('doctor')}`,
     );
   }
-  const reasons = new Set(removalsOf(remains, history).flatMap((request) => blockersOf(request)));
+  const reasons = new Set(listPendingRemovals(remains, history).flatMap((request) => findBlockers(request)));
   return reasons.size === 0 ? null : blocked('refused', [...reasons].join('; '));
 }
 
@@ -115,11 +120,11 @@ function blockerOf(remains: Remains, history: ReplacementHistory, now: number): 
  * is in ms since the epoch.
  */
 export function nextReplacement(remains: Remains, history: ReplacementHistory, now: number): ReplacementStep {
-  const blocker = blockerOf(remains, history, now);
+  const blocker = findReplacementBlocker(remains, history, now);
   if (blocker) return blocker;
   const name = nodeName(remains.node);
   const unread = getKubernetesReadError(remains);
-  const [request] = removalsOf(remains, history);
+  const [request] = listPendingRemovals(remains, history);
   if (!request) {
     if (unread === null) return { kind: 'join' };
     const message = `Kubernetes cannot be read (${unread}), so the Node object of ${name} may be left; try again later`;

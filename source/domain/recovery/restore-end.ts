@@ -6,17 +6,20 @@ import { nodeName, nodeNames } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { RecoveryPlace } from './guide.ts';
 import type { RestoreEnd, RestoreObservation } from './restore-state.ts';
-import { eventsOf, talosctlOn, talosTuiCommand } from './restore-words.ts';
+import { etcdServiceMessages, talosctlOn, talosTuiCommand } from './restore-words.ts';
 import { keyOfTask } from './session.ts';
 
-type Of<Kind extends RestoreEnd['kind']> = Extract<RestoreEnd, { readonly kind: Kind }>;
+type RestoreEndOfKind<Kind extends RestoreEnd['kind']> = Extract<RestoreEnd, { readonly kind: Kind }>;
 
 const tryAgain = (place: RecoveryPlace): string =>
   place === 'screen' ? `press ${userKey('retry', 'r')} to start again` : 'run this again';
 
 const replaceByKey = (): string => `select it in the node list and press ${keyOfTask('replace')}`;
 
-function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly MessageLine[] {
+function restoreBlockerLines(
+  { obstacle, planes }: RestoreEndOfKind<'blocked'>,
+  place: RecoveryPlace,
+): readonly MessageLine[] {
   const again = tryAgain(place);
   const names = nodeNames(planes);
   switch (obstacle) {
@@ -39,7 +42,7 @@ function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: Recover
       ];
     case 'pull failed':
       return [
-        ...eventsOf(planes),
+        ...etcdServiceMessages(planes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
         ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
       ];
@@ -54,7 +57,7 @@ function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: Recover
 
 function returnedLines(
   observation: RestoreObservation,
-  { planes, missing }: Of<'quorum returned'>,
+  { planes, missing }: RestoreEndOfKind<'quorum returned'>,
   place: RecoveryPlace,
 ): readonly MessageLine[] {
   const rejoins =

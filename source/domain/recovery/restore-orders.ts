@@ -1,4 +1,4 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { type PastChange, placeChanges } from '../history.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
@@ -25,7 +25,7 @@ export function restoreOrders(history: readonly PastChange[], nodes: readonly No
         ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
     removed: changes.flatMap((one) =>
-      one.kind === 'remove member' ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(hostOf)] : [],
+      one.kind === 'remove member' ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(toCanonicalHost)] : [],
     ),
     wipes: new Map(
       wipes
@@ -36,4 +36,4 @@ export function restoreOrders(history: readonly PastChange[], nodes: readonly No
 }
 
 export const mayBeReplaced = (node: NodeRecord, { removed }: RestoreOrders): boolean =>
-  removed.includes(nodeName(node)) || removed.includes(hostOf(node.address));
+  removed.includes(nodeName(node)) || removed.includes(toCanonicalHost(node.address));

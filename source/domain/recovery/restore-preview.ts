@@ -1,4 +1,4 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { talosTuiLine } from '../command-line.ts';
 import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../etcd.ts';
 import { hasOnePlane } from '../etcd-members.ts';
@@ -66,7 +66,9 @@ function saveLines(saves: readonly SaveStep[]): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
-    ...running.map(({ plane }) => talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address))),
+    ...running.map(({ plane }) =>
+      talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(plane.address)),
+    ),
     ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(plane)),
   ];
 }

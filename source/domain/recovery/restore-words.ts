@@ -1,15 +1,15 @@
-import { hostOf } from '../address.ts';
+import { toCanonicalHost } from '../address.ts';
 import { timeSince } from '../age.ts';
-import { etcdServiceOf } from '../bootstrap.ts';
+import { getEtcdService } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { wipeEtcdCommand } from '../etcd.ts';
-import { corruptionOf, planesOf } from '../etcd-members.ts';
+import { getCorruptionScope, groupControlPlanes } from '../etcd-members.ts';
 import { unnamedCorruption } from '../etcd-words.ts';
 import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nameWithAddress, nodeName, nodeNames } from '../node.ts';
 import { counted } from '../words.ts';
 import type { RecoveryPlace } from './guide.ts';
-import { detailsOf, etcdOn, isApartOn, isRestarting } from './planes.ts';
+import { etcdOn, getControlPlaneDetails, isApartOn, isRestarting } from './planes.ts';
 import { mayBeReplaced } from './restore-orders.ts';
 import {
   type RestoreObservation,
@@ -23,25 +23,25 @@ import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
 export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): MessageLine => ({
-  command: talosctlLine(...args, '--endpoints', hostOf(address), '-n', hostOf(address)),
+  command: talosctlLine(...args, '--endpoints', toCanonicalHost(address), '-n', toCanonicalHost(address)),
 });
 
 export const talosTuiCommand = (...args: readonly string[]): MessageLine => ({
   command: talosTuiLine(...args),
 });
 
-type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
+type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
-export const eventsOf = (planes: readonly NodeRecord[]): readonly string[] =>
-  planes.map((node) => `${nodeName(node)}: ${etcdServiceOf(node)?.message ?? 'etcd is not listed yet'}`);
+export const etcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
+  planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);
 
-export function describeRestoreWait({ what, planes }: Of<'wait'>): string {
+export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>): string {
   const names = nodeNames(planes);
   switch (what) {
     case 'restart':
       return `waiting for ${names} to restart`;
     case 'start':
-      return `waiting for etcd to start on ${eventsOf(planes).join('; ')}`;
+      return `waiting for etcd to start on ${etcdServiceMessages(planes).join('; ')}`;
     case 'clock':
       return `waiting for time sync on ${names}: etcd does not start without it, so check the time server`;
     case 'image':
@@ -75,7 +75,10 @@ function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): re
   ];
 }
 
-function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept'>): readonly MessageLine[] {
+function riskLines(
+  observation: RestoreObservation,
+  { risk, planes }: RestoreStepOfKind<'accept'>,
+): readonly MessageLine[] {
   const names = nodeNames(planes);
   switch (risk) {
     case 'unseen members':
@@ -85,7 +88,8 @@ function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept
         'If they are permanently lost, wipe their disks before you ever start them again, or they may form a second cluster.',
       ];
     case 'corrupt':
-      if (corruptionOf(observation.nodes) === 'unnamed') return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
+      if (getCorruptionScope(observation.nodes) === 'unnamed')
+        return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
       return [
         `etcd has the alarm CORRUPT on every member that responds (${names}), so none has intact data for the others. Use a snapshot from before the damage.`,
       ];
@@ -93,8 +97,8 @@ function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept
       return [
         `etcd crashes or does not respond on ${names}.`,
         ...planes.flatMap((node) => {
-          const { crashLine } = detailsOf(observation, node);
-          return crashLine === null ? eventsOf([node]) : [`${nodeName(node)}: ${crashLine}`];
+          const { crashLine } = getControlPlaneDetails(observation, node);
+          return crashLine === null ? etcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
         ...planes.slice(0, 1).map((node) => talosTuiCommand('logs', nodeName(node), '-s', 'etcd')),
@@ -140,7 +144,7 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function adviceLines(
   observation: RestoreObservation,
-  { plane, problem }: Of<'advise'>,
+  { plane, problem }: RestoreStepOfKind<'advise'>,
   place: RecoveryPlace = 'shell',
 ): readonly MessageLine[] {
   const name = nodeName(plane);
@@ -175,7 +179,7 @@ export function adviceLines(
 /** Confirming restarts one by one is quick up to this many. Above it, other tools are suggested. */
 const fewKubelets = 10;
 
-export const kubeletLines = ({ left }: Of<'restart kubelet'>): readonly string[] => [
+export const kubeletLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [
   `Each kubelet must restart to notice the restore: ${counted(left, 'worker')} left.`,
   ...(left > fewKubelets
     ? [
@@ -192,15 +196,18 @@ export const unsavedLines = (plane: NodeRecord): readonly MessageLine[] => [
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */
 export const failedRestores = (observation: RestoreObservation): readonly string[] =>
-  planesOf(observation.nodes)
+  groupControlPlanes(observation.nodes)
     .responding.filter((node) => etcdOn(observation, node) === 'restore failed')
     .flatMap((node) => [
-      `etcd on ${nodeName(node)} could not be restored: ${etcdServiceOf(node)?.message}`,
+      `etcd on ${nodeName(node)} could not be restored: ${getEtcdService(node)?.message}`,
       'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
     ]);
 
 /** Explains why these control planes must be wiped again, and how urgent that is. */
-export function wipeReasons(observation: RestoreObservation, { planes, hasLeader }: Of<'wipe'>): readonly string[] {
+export function wipeReasons(
+  observation: RestoreObservation,
+  { planes, hasLeader }: RestoreStepOfKind<'wipe'>,
+): readonly string[] {
   const again = planes.filter((node) => etcdOn(observation, node) === 'reports' && isRestarting(observation, node));
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
@@ -220,7 +227,7 @@ export function findRestoreRetryReason(
   requestedAt: number,
 ): string | null {
   const { restore } = observation.orders;
-  const { responding } = planesOf(observation.nodes);
+  const { responding } = groupControlPlanes(observation.nodes);
   const back = responding.filter((node) => etcdOn(observation, node) === 'reports');
   if (!restore || restore.at < requestedAt || restore.hasFailed) {
     return back.length === 0 ? null : `etcd has data again on ${nodeNames(back)}.`;

@@ -2,9 +2,9 @@ import { firstLabel } from '../drift/match-nodes.ts';
 import { dayMs } from '../duration.ts';
 import { inStepEntries } from '../etcd.ts';
 import { type MemberView, pickMemberToQuery } from '../etcd-members.ts';
-import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
-import { ownershipOf, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
+import { getSnapshotOwnership, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
 import { type DatedSnapshot, inOrderOfAge, isInFuture } from '../snapshot-order.ts';
 import { joinFirst } from '../words.ts';
 
@@ -17,14 +17,14 @@ export interface Backup extends SnapshotName {
 function ownFiles(files: readonly string[], owner: SnapshotOwner): readonly Backup[] {
   return files.flatMap((file) => {
     const name = readSnapshotName(file);
-    const ownership = name && ownershipOf(name, owner);
+    const ownership = name && getSnapshotOwnership(name, owner);
     const isProven = ownership === 'proven';
     return name && (isProven || ownership === 'likely') ? [{ ...name, isProven }] : [];
   });
 }
 
 /** The backups are sorted oldest first. */
-export const backupsOf = (files: readonly string[], owner: SnapshotOwner): readonly Backup[] =>
+export const listClusterBackups = (files: readonly string[], owner: SnapshotOwner): readonly Backup[] =>
   ownFiles(files, owner)
     .filter(({ kind }) => kind !== 'unfinished')
     .toSorted((one, other) => one.at - other.at);
@@ -32,13 +32,13 @@ export const backupsOf = (files: readonly string[], owner: SnapshotOwner): reado
 /** Whether the file looks like a snapshot but its name does not identify a cluster. */
 export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
   const name = readSnapshotName(file);
-  if (name) return name.kind !== 'unfinished' && ownershipOf(name, owner) === 'unknown';
+  if (name) return name.kind !== 'unfinished' && getSnapshotOwnership(name, owner) === 'unknown';
   return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
 /** Explains why a snapshot may be from another cluster, or returns null. `snapshotNodes` is empty if unknown. */
 export function explainForeignSnapshot(inSnapshot: readonly string[], nodes: readonly NodeRecord[]): string | null {
-  const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
+  const own = nodes.flatMap((node) => getKubernetesName(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
   if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;
   return `This snapshot has no node of this cluster, but ${joinFirst(inSnapshot, 3)}: it is probably from another cluster.`;

@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../disks.ts';
 import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
 import { bootFindings } from '../preflight/pending.ts';
 import type { Usage } from '../tabs/files.ts';
-import { detailsOf, isApartOn } from './planes.ts';
+import { getControlPlaneDetails, isApartOn } from './planes.ts';
 import type { RestoreMemory, RestoreObservation } from './restore-state.ts';
 
 /** Talos and Kubernetes recreate these folders. */
@@ -26,12 +26,12 @@ export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeSt
 
 /** From Talos 1.14 on, images can have a partition of their own. */
 const losesImages = (observation: RestoreObservation, node: NodeRecord): boolean =>
-  !detailsOf(observation, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
+  !getControlPlaneDetails(observation, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
 
 function imageWarning(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   const pulling = planes.filter((node) => losesImages(observation, node));
   if (pulling.length === 0) return [];
-  const image = pulling.map((node) => detailsOf(observation, node).etcdImage).find((one) => one !== null);
+  const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((one) => one !== null);
   return [
     `A wiped machine must pull the etcd image${image ? ` (${image})` : ''} and the Kubernetes images again. Make sure that its registry, mirror and DNS server work without this cluster, or etcd cannot start.`,
   ];
@@ -41,7 +41,10 @@ function imageWarning(observation: RestoreObservation, planes: readonly NodeReco
 function bootWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   return planes
     .flatMap((node) =>
-      bootFindings(detailsOf(observation, node).configuration, { name: nodeName(node), address: node.address }),
+      bootFindings(getControlPlaneDetails(observation, node).configuration, {
+        name: nodeName(node),
+        address: node.address,
+      }),
     )
     .map(({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`);
 }

@@ -1,6 +1,6 @@
 import parse from 'semver/functions/parse.js';
-import { isVersion, minorDistance, minorOf } from '../minors.ts';
-import { isWithdrawn, kubernetesPatchOf, latestStable, type ReleaseTable } from '../releases.ts';
+import { getMinorVersion, isVersion, minorDistance } from '../minors.ts';
+import { findLatestKubernetesPatch, isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
 /** This compares a running version with the known releases. It says nothing about security. */
@@ -40,15 +40,16 @@ function aboutList({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now:
 /** Talos and Kubernetes both number their patches without gaps. */
 function patchesAfter(version: string, latest: string | null): readonly string[] {
   const length = latest === null ? 0 : (parse(latest)?.patch ?? 0) + 1;
-  const all = Array.from({ length }, (_, patch) => `v${minorOf(version)}.${patch}`);
+  const all = Array.from({ length }, (_, patch) => `v${getMinorVersion(version)}.${patch}`);
   return all.filter((one) => compareVersions(one, version) > 0);
 }
 
-const minorsUpTo = (minor: string, newest: string | null): number => minorDistance(minor, minorOf(newest ?? '') ?? '');
+const minorsUpTo = (minor: string, newest: string | null): number =>
+  minorDistance(minor, getMinorVersion(newest ?? '') ?? '');
 
 /** Returns null for an invalid version. Community support of a Talos minor ends when the next one is released. */
 export function talosBehind(version: string | null, table: ReleaseTable, now: number): Behind | null {
-  const minor = minorOf(version ?? '');
+  const minor = getMinorVersion(version ?? '');
   if (version === null || minor === null) return null;
   const latest = latestStable(table, minor);
   const newest = table.releases.flatMap((one) => latestStable(table, one.minor) ?? []).at(-1) ?? null;
@@ -67,11 +68,11 @@ const minorsUntilEnd = 4;
 /** `tag` is a Kubernetes version or the tag of a kubelet image. */
 export function kubernetesBehind(tag: string | null, table: ReleaseTable, now: number): Behind | null {
   const version = versionInTag(tag);
-  const minor = minorOf(version);
+  const minor = getMinorVersion(version);
   if (minor === null) return null;
   const { releases } = table.kubernetes;
-  const latest = kubernetesPatchOf(table, minor);
-  const newest = kubernetesPatchOf(table, releases.at(-1)?.minor ?? '');
+  const latest = findLatestKubernetesPatch(table, minor);
+  const newest = findLatestKubernetesPatch(table, releases.at(-1)?.minor ?? '');
   const endOfLife = releases.find((one) => one.minor === minor)?.endOfLife ?? null;
   const today = new Date(now).toISOString().slice(0, 10);
   return {

@@ -1,5 +1,5 @@
 import type { KubernetesReleases } from '../kubernetes-releases.ts';
-import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion, minorAfter, minorDistance } from '../minors.ts';
 import { extendReleases, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
@@ -22,9 +22,9 @@ export function stableVersionsIn(list: unknown): readonly string[] {
 }
 
 /** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */
-export function latestOf(list: unknown): readonly string[] {
+export function listLatestPatches(list: unknown): readonly string[] {
   const sorted = stableVersionsIn(list).toSorted(compareVersions);
-  return [...new Map(sorted.map((version) => [minorOf(version), version])).values()];
+  return [...new Map(sorted.map((version) => [getMinorVersion(version), version])).values()];
 }
 
 /**
@@ -42,8 +42,8 @@ export function withdrawnIn(response: unknown, offered: readonly string[]): read
 /** Accepts only known minors and those that follow without a gap, so a "v9.9.9" cannot outdate every cluster. */
 function plausible(known: readonly { readonly minor: string }[], listed: readonly string[]) {
   const minors = new Set(known.map(({ minor }) => minor));
-  return latestOf(listed).flatMap((latest) => {
-    const minor = minorOf(latest) ?? '';
+  return listLatestPatches(listed).flatMap((latest) => {
+    const minor = getMinorVersion(latest) ?? '';
     if (!minors.has(minor) && !minors.has(minorAfter(minor, -1) ?? '')) return [];
     minors.add(minor);
     return [{ minor, latest }];
@@ -82,7 +82,7 @@ const maxMinorsToFetch = 15;
  */
 export function listMinorsToFetch({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);
-  const count = minorDistance(first?.minor ?? '', minorOf(newest) ?? '') + 1;
+  const count = minorDistance(first?.minor ?? '', getMinorVersion(newest) ?? '') + 1;
   if (!first || !(count > 0 && count <= maxMinorsToFetch)) return null;
   return Array.from({ length: count }, (_, index) => minorAfter(first.minor, index) ?? first.minor);
 }

@@ -14,7 +14,7 @@ export interface ReleaseNotice extends Behind {
   readonly text: string;
 }
 
-export function releaseNoticeOf(behind: Behind, muted: readonly string[]): ReleaseNotice {
+export function buildReleaseNotice(behind: Behind, muted: readonly string[]): ReleaseNotice {
   const applies = {
     withdrawn: behind.isWithdrawn,
     unsupported: behind.isUnsupported,

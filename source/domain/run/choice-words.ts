@@ -2,13 +2,13 @@ import { coarseDuration } from '../duration.ts';
 import { evictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
 import { summarizeStorageBlockers } from '../storage/obstacles.ts';
-import { outOf } from '../words.ts';
+import { formatCountOfTotal } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
-import { actions, kinds, unitOf } from './kinds.ts';
-import { isInOwnDrain, leftByStep, leftRunningOf } from './left-running.ts';
+import { actions, getRunUnit, kinds } from './kinds.ts';
+import { describeRunLeftovers, isInOwnDrain, leftByStep } from './left-running.ts';
 import type { Eviction, ReportedProgress, StepName } from './progress.ts';
-import { isInFinalCheck, turnOf } from './turn.ts';
+import { getCurrentStep, isInFinalCheck } from './turn.ts';
 import type { Choice, RunState } from './types.ts';
 
 const hasBegun = (progress: ReportedProgress, name: StepName): boolean =>
@@ -37,7 +37,7 @@ function ofClient(name: string, progress: ReportedProgress): string {
 
 /** Describes what stopping talosctl now would leave behind. `progress` is null if it is unknown. */
 export function describeStoppingTalosctl(state: RunState, progress: ReportedProgress | null = null): string {
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   const { step } = state;
   if (!turn || !step) return 'No talosctl is running.';
   const { name } = turn.node;
@@ -134,16 +134,16 @@ function skip({ node, own }: Turn, state: RunState): string {
       ? `Leaves ${node.name} as it is`
       : `Leaves ${node.name} "${conditionLabel(own.condition)}"${left === '' ? '' : `: ${left}`}`;
   const next = plan.nodes[at + 1];
-  if (!next) return `${leaves}, and the run ends: it is the last ${unitOf(plan.nodes)}.`;
+  if (!next) return `${leaves}, and the run ends: it is the last ${getRunUnit(plan.nodes)}.`;
   if (next.address === node.address) return `${leaves}; its next step waits until you continue.`;
   if (phase === 'paused') return `${leaves}; ${next.name} is next, and the run stays paused.`;
   return `${leaves}; ${next.name} is checked next, and asks for confirmation.`;
 }
 
 function abort(state: RunState): string {
-  const left = leftRunningOf(state).map((sentence) => ` ${sentence}.`);
+  const left = describeRunLeftovers(state).map((sentence) => ` ${sentence}.`);
   const { task, step, nodes } = state.plan;
-  const [isOne, unit] = [nodes.length === 1, unitOf(nodes)];
+  const [isOne, unit] = [nodes.length === 1, getRunUnit(nodes)];
   const to = unit === 'step' ? null : (step?.to ?? null);
   // A node that was left cordoned also counts if it runs the new version.
   const done = state.nodes.filter((own) => own.state === 'done' || (to !== null && own.seen?.version === to));
@@ -151,7 +151,7 @@ function abort(state: RunState): string {
     to === null
       ? `${isOne ? 'is' : 'are'} ${unit === 'step' ? 'done' : actions[task.kind].participle}`
       : `run${isOne ? 's' : ''} ${to}`;
-  const count = outOf(done.length, nodes.length, unit);
+  const count = formatCountOfTotal(done.length, nodes.length, unit);
   return `Ends the run permanently, without rolling back: ${count} ${are}.${left.join('')}`;
 }
 
@@ -188,8 +188,8 @@ const says: Readonly<Record<Choice, ChoiceDescriber>> = {
   abort: (_turn, state) => abort(state),
 };
 
-function labelOf(choice: Choice, { plan, phase }: RunState): string {
-  if (choice === 'skip') return `skip this ${unitOf(plan.nodes)}`;
+function getChoiceLabel(choice: Choice, { plan, phase }: RunState): string {
+  if (choice === 'skip') return `skip this ${getRunUnit(plan.nodes)}`;
   return choice === 'override' && phase === 'failed' ? 'override the failed drain' : labels[choice];
 }
 
@@ -199,6 +199,9 @@ export function describeRunChoice(
   state: RunState,
   progress: ReportedProgress | null = null,
 ): ChoiceText {
-  const turn = turnOf(state);
-  return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, progress) : 'The run is over.' };
+  const turn = getCurrentStep(state);
+  return {
+    label: getChoiceLabel(choice, state),
+    does: turn ? says[choice](turn, state, progress) : 'The run is over.',
+  };
 }

@@ -5,13 +5,13 @@ import type { Turn } from './kinds/kind.ts';
 import { kinds } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
 import {
+  getCurrentStep,
   halt,
   isAwaitingStorage,
   isInFinalCheck,
   needsWholeData,
   stay,
   taskAt,
-  turnOf,
   upgradeIn,
   watchAgain,
   withOwn,
@@ -22,10 +22,10 @@ import type {
   Before,
   Choice,
   Condition,
-  EventOf,
   NodeState,
   PendingConfirmation,
   RunEffect,
+  RunEventOfType,
   RunNode,
   RunPlan,
   RunState,
@@ -33,8 +33,8 @@ import type {
 } from './types.ts';
 
 /** Returns the choices that make sense now, in display order. Any other choice is ignored. */
-export function choicesOf(state: RunState): readonly Choice[] {
-  const turn = turnOf(state);
+export function listAvailableChoices(state: RunState): readonly Choice[] {
+  const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return [];
   if (isInFinalCheck(state) && state.finalProblems?.length) return ['stop waiting', 'abort'];
   if (state.phase === 'failed') return choicesOfFailure(state, turn);
@@ -110,8 +110,8 @@ export function getConfirmationWord(
 }
 
 /** Asks the user to confirm the step, unless the check found a blocker. */
-export function checked(state: RunState, { blocked, found }: EventOf<'checked'>): Advance {
-  const turn = turnOf(state);
+export function checked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): Advance {
+  const turn = getCurrentStep(state);
   // The trial continues and ends by itself, so the node is checked again until then.
   if (state.action === 'keep' && blocked.length > 0) return watchAgain(state, blocked);
   if (!turn || blocked.length > 0) return halt(state, blocked);
@@ -121,12 +121,15 @@ export function checked(state: RunState, { blocked, found }: EventOf<'checked'>)
   if (reason !== null) return halt(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
-  const asked: PendingConfirmation = { ...found, before: { ...found.before, ...originalOf(state, turn, found) } };
+  const asked: PendingConfirmation = {
+    ...found,
+    before: { ...found.before, ...getOriginalNodeState(state, turn, found) },
+  };
   return { state: { ...state, phase: 'confirming', ticket, reasons: [], asked }, effects: [ask] };
 }
 
 /** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
-function originalOf(state: RunState, turn: Turn, { before }: PendingConfirmation): Partial<Before> {
+function getOriginalNodeState(state: RunState, turn: Turn, { before }: PendingConfirmation): Partial<Before> {
   const { node, own } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
@@ -174,9 +177,9 @@ const isInRow = ({ plan, nodes, at }: RunState): boolean => isCovered(plan, at) 
  * plane component (or, optionally, the workers' kubelet) is confirmed only on its first node.
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
-export function getAutoConfirmation(state: RunState, isPresent: boolean): EventOf<'confirmed'> | null {
+export function getAutoConfirmation(state: RunState, isPresent: boolean): RunEventOfType<'confirmed'> | null {
   const { plan, phase, action, asked, ticket } = state;
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   const upgrade = turn && upgradeIn(turn.task);
   if (phase !== 'confirming' || !turn || !upgrade?.part || !asked) return null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
@@ -187,8 +190,8 @@ export function getAutoConfirmation(state: RunState, isPresent: boolean): EventO
 }
 
 /** From here on, the step may have been started. A run that finds this in its journal must not start it again. */
-export function confirmed(state: RunState, { typed }: EventOf<'confirmed'>): Advance {
-  const turn = turnOf(state);
+export function confirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): Advance {
+  const turn = getCurrentStep(state);
   if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan)) return stay(state);
   const { node, own } = turn;
   const ticket = state.ticket + 1;

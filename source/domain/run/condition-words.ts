@@ -121,7 +121,11 @@ export function describeCondition(
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
-export function conditionOf({ plan, nodes, step }: RunState, at: number, isPostCheckPassed = false): ConditionText {
+export function describeStepCondition(
+  { plan, nodes, step }: RunState,
+  at: number,
+  isPostCheckPassed = false,
+): ConditionText {
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};

@@ -1,29 +1,29 @@
 import { type Loaded, lastValue } from '../loaded.ts';
-import { bootMarkerOf, type KubernetesNode, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { memberOn, talosVersionOf } from '../node-facts.ts';
-import { defaultVersionOf } from '../preflight/next-boot.ts';
+import { getBootMarker, type KubernetesNode, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { getTalosVersion, memberOn } from '../node-facts.ts';
+import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
 import type { Before } from './types.ts';
 
 /** Returns null if the node's version is unknown. `bootId` has just been read, and is null if that failed. */
-export function beforeOf(input: PlanInput, node: NodeRecord, bootId: string | null): Before | null {
-  const version = talosVersionOf(node);
+export function captureStateBeforeStep(input: PlanInput, node: NodeRecord, bootId: string | null): Before | null {
+  const version = getTalosVersion(node);
   if (version === null) return null;
-  const defaultVersion = defaultVersionOf(input.survey, node.address) ?? version;
+  const defaultVersion = getDefaultBootVersion(input.survey, node.address) ?? version;
   return {
     version,
     ...(defaultVersion !== version && { defaultVersion }),
     bootId,
-    bootMarker: bootMarkerOf(node),
+    bootMarker: getBootMarker(node),
     schematic: lastValue(node.facts.extensions)?.schematic ?? null,
-    cordoned: cordonOf(input, node) ?? null,
+    cordoned: getCordonState(input, node) ?? null,
     memberId: memberOn(node, input.etcd),
   };
 }
 
 /** Whether the node or Kubernetes reports a cordon. Returns null if it is not registered, undefined if unknown. */
-export function cordonOf({ survey }: PlanInput, node: NodeRecord): boolean | null | undefined {
+export function getCordonState({ survey }: PlanInput, node: NodeRecord): boolean | null | undefined {
   const { contact, facts } = node;
   const { kubernetes } = survey.cluster;
   const report = kubernetes.status === 'ok' ? kubernetes.value : null;
@@ -42,7 +42,7 @@ export function cordonOf({ survey }: PlanInput, node: NodeRecord): boolean | nul
 export function withoutOwnCordons(input: PlanInput): PlanInput {
   const { ownCordons } = input.survey;
   if (ownCordons.length === 0) return input;
-  const left = input.nodes.filter((node) => ownCordons.includes(node.address) && cordonOf(input, node) === true);
+  const left = input.nodes.filter((node) => ownCordons.includes(node.address) && getCordonState(input, node) === true);
   const kubernetes = left.reduce((report, node) => uncordonedReport(report, node), input.survey.cluster.kubernetes);
   return {
     ...input,

@@ -1,7 +1,7 @@
 import { type EtcdSummary, type MemberCondition, tooFewRead } from '../etcd.ts';
-import { bootMarkerOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { getBootMarker, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { isTransitionalStage } from '../on-the-way.ts';
-import { quorumOf } from '../quorum.ts';
+import { computeQuorum } from '../quorum.ts';
 
 /** A field is null if the node did not report it. */
 interface NodeObservation {
@@ -34,7 +34,7 @@ export function observeCluster(nodes: readonly NodeRecord[], etcd: EtcdSummary):
   const voters = etcd.list === 'read' ? etcd.members?.filter(({ learner }) => !learner) : null;
   return {
     nodes: Object.fromEntries(nodes.map((node) => [node.address, observeNode(node)])),
-    voters: voters?.map((voter) => ({ address: voter.address, condition: conditionOf(voter) })) ?? null,
+    voters: voters?.map((voter) => ({ address: voter.address, condition: getVoterCondition(voter) })) ?? null,
     tooFewRead: tooFewRead(etcd),
   };
 }
@@ -49,12 +49,12 @@ function observeNode(node: NodeRecord): NodeObservation {
     isFailing: contact.failures > 0,
     // Values from before the node went silent, or from before a failed read, are outdated.
     stage: !isSilent && machineStatus.status === 'ok' ? machineStatus.value.stage : null,
-    bootMarker: bootMarkerOf(node),
+    bootMarker: getBootMarker(node),
     cordoned: !isSilent && kubernetes.status === 'ok' ? (kubernetes.value?.cordoned ?? null) : null,
   };
 }
 
-function conditionOf({ healthy, problem }: MemberCondition): VoterObservation['condition'] {
+function getVoterCondition({ healthy, problem }: MemberCondition): VoterObservation['condition'] {
   if (healthy) return 'healthy';
   // During an election, healthy members briefly report these. The node that went down may have been the leader.
   if (problem === 'electing' || problem === 'lagging') return 'unsettled';
@@ -65,14 +65,14 @@ function conditionOf({ healthy, problem }: MemberCondition): VoterObservation['c
  * Lists the changes since the baseline that should pause the run, ignoring the node in progress (`activeAddress`).
  * Unknown values do not count, because the preflight before each node checks them.
  */
-export function disturbancesOf(
+export function listDisturbances(
   baseline: ClusterObservation,
   now: ClusterObservation,
   atAddress: string | null,
 ): readonly string[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
     const before = baseline.nodes[address];
-    const reason = before && address !== atAddress ? disturbanceOf(before, node) : null;
+    const reason = before && address !== atAddress ? describeNodeDisturbance(before, node) : null;
     return reason === null ? [] : [reason];
   });
   const hadLostQuorum = hasLostQuorum(baseline.voters, atAddress);
@@ -107,7 +107,7 @@ function lostMembers(
 }
 
 /** Reports only the most severe change, since one reboot causes a cordon, a new stage and a new boot marker. */
-function disturbanceOf(before: NodeObservation, { name, ...now }: NodeObservation): string | null {
+function describeNodeDisturbance(before: NodeObservation, { name, ...now }: NodeObservation): string | null {
   if (now.isSilent) return before.isSilent ? null : `${name} stopped responding`;
   const wasOnTheWay = before.stage !== null && isTransitionalStage(before.stage);
   if (now.stage !== null && isTransitionalStage(now.stage) && !wasOnTheWay) {
@@ -129,11 +129,11 @@ function hasLostQuorum(voters: ClusterObservation['voters'], atAddress: string |
     atAddress === null ? condition !== 'healthy' : condition === 'lost' || condition === 'unclear';
   const isAtWork = ({ address }: VoterObservation) => atAddress !== null && address === atAddress;
   const left = voters.filter((voter) => !isAway(voter)).length;
-  return !quorumOf(voters.length, left).held && voters.some((voter) => isAway(voter) && !isAtWork(voter));
+  return !computeQuorum(voters.length, left).held && voters.some((voter) => isAway(voter) && !isAtWork(voter));
 }
 
 function quorumReason(voters: readonly VoterObservation[]): string {
   const healthy = voters.filter(({ condition }) => condition === 'healthy').length;
-  const { needed } = quorumOf(voters.length, healthy);
+  const { needed } = computeQuorum(voters.length, healthy);
   return `etcd has lost its quorum: ${healthy} of ${voters.length} healthy, ${needed} needed`;
 }

@@ -2,7 +2,7 @@ import { drainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { staysAway } from './kinds.ts';
-import { followedCommandOf } from './progress.ts';
+import { getCommandTraits } from './progress.ts';
 import { taskAt, upgradeIn } from './turn.ts';
 import type { Action, PendingConfirmation, RunState, Step } from './types.ts';
 
@@ -13,7 +13,7 @@ type Command = Pick<Step, 'action' | 'command'>;
  * cannot be evicted (pkg/kubernetes/kubernetes.go). The earlier drain by talos-tui skips the same pods.
  */
 export function isDrainedByTalos({ action, command }: Command): boolean {
-  const { generation, isDrained } = followedCommandOf(action, command.command);
+  const { generation, isDrained } = getCommandTraits(action, command.command);
   return generation === 'legacy' && (isDrained || action === 'upgrade');
 }
 
@@ -23,7 +23,7 @@ export const leavesCordonToTalos = ({ action }: Command): boolean => action === 
 function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: KubernetesReport): boolean {
   const task = taskAt(plan, at);
   if (step.action === 'apply') return isDrainedFor(upgradeIn(task));
-  if (!isDrainedByTalos(step)) return followedCommandOf(step.action, step.command.command).isDrained;
+  if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
   // If no node remains, no volume moves, and a budget would only delay the end.
   return nodes.length > (staysAway(task) ? plan.nodes.length : 1);
 }

@@ -23,29 +23,30 @@ type Stoppable = 'now' | 'later' | 'no';
  */
 export function stoppable(progress: ReportedProgress | null, isEmpty = false): Stoppable {
   if (progress === null) return 'later';
-  const stateOf = (name: StepName) => progress.steps.find((step) => step.name === name)?.state;
-  if (progress.generation !== 'client-driven' || stateOf('reboot') !== 'waiting') return 'no';
-  const isDrained = stateOf('drain') !== undefined && !isEmpty;
+  const getStepState = (name: StepName) => progress.steps.find((step) => step.name === name)?.state;
+  if (progress.generation !== 'client-driven' || getStepState('reboot') !== 'waiting') return 'no';
+  const isDrained = getStepState('drain') !== undefined && !isEmpty;
   // Without a drain the reboot follows immediately, and the installer continues without talosctl.
-  return stateOf('install') === 'running' && isDrained ? 'later' : 'now';
+  return getStepState('install') === 'running' && isDrained ? 'later' : 'now';
 }
 
 /** For etcd, an upgrade is the same as a reboot. */
-const powerOf = (task: RunTask): PowerTask => (isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true });
+const toPowerTask = (task: RunTask): PowerTask =>
+  isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true };
 
-const overridesOf = (task: RunTask): readonly PowerOverride[] => (isPower(task) ? task.overrides : []);
+const getTaskOverrides = (task: RunTask): readonly PowerOverride[] => (isPower(task) ? task.overrides : []);
 
 export const mayBreakQuorum = ({ plan, at }: RunState): boolean =>
   plan.nodes.some(
-    (_, index) => index <= at && overridesOf(taskAt(plan, index)).some(({ check }) => check === 'quorum'),
+    (_, index) => index <= at && getTaskOverrides(taskAt(plan, index)).some(({ check }) => check === 'quorum'),
   );
 
 /** Lists the other nodes that the run powered off or wiped and whose etcd member has not recovered. */
-export function goneOf({ plan, nodes, at }: RunState, etcd: EtcdSummary): readonly Gone[] {
+export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSummary): readonly Gone[] {
   const gone = plan.nodes.flatMap(({ address }, index): readonly Gone[] => {
     const own = nodes[index];
     const hadItsTurn = own?.state === 'done' || own?.state === 'skipped';
-    const isDown = losesMember(powerOf(taskAt(plan, index))) && address !== plan.nodes[at]?.address;
+    const isDown = losesMember(toPowerTask(taskAt(plan, index))) && address !== plan.nodes[at]?.address;
     if (!own || !isDown || !hadItsTurn || own.starts === 0 || own.condition === 'untouched') return [];
     const memberId = own.before?.memberId ?? null;
     const isBack = etcd.members?.some((one) => one.healthy && (one.id === memberId || one.address === address));
@@ -63,8 +64,8 @@ const acceptsUnknown = ({ check, key = etcdUnknownKey }: PowerOverride): boolean
  * that the run took down. Without quorum, no member can return the list.
  */
 export function isListNeeded(run: RunState, { address }: RunNode, etcd: EtcdSummary): boolean {
-  const gone = goneOf(run, etcd).map((one) => one.address);
-  return !overridesOf(taskAt(run.plan, run.at)).some(
+  const gone = listNodesTakenDown(run, etcd).map((one) => one.address);
+  return !getTaskOverrides(taskAt(run.plan, run.at)).some(
     (one) =>
       (one.address === address && (one.check === 'quorum' || acceptsUnknown(one))) ||
       (one.check === 'quorum' && one.address !== null && gone.includes(one.address)),
@@ -76,7 +77,7 @@ export function findQuorumBlocker(run: RunState, { address, name }: RunNode, inp
   const record = input.nodes.find((node) => node.address === address);
   if (!record) return `${name} is not a node of this cluster anymore`;
   const task = taskAt(run.plan, run.at);
-  const [going] = goingNodes(input, powerOf(task), [record], goneOf(run, input.etcd));
+  const [going] = goingNodes(input, toPowerTask(task), [record], listNodesTakenDown(run, input.etcd));
   if (!going) return null;
   const { unknown, breaks } = findEtcdBlockers(input.etcd, going.loss);
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
@@ -104,5 +105,5 @@ export function findApiServerBlocker(
   );
   // A user who accepts losing quorum also accepts losing the API.
   if (isOverridden || !isListNeeded(run, node, etcd)) return null;
-  return lastApiServerText(servers, { ...node, gone: goneOf(run, etcd).map(({ address }) => address) });
+  return lastApiServerText(servers, { ...node, gone: listNodesTakenDown(run, etcd).map(({ address }) => address) });
 }

@@ -1,6 +1,6 @@
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import { type DoctorCheck, type DoctorFinding, toOurClock } from '../doctor/finding.ts';
-import { kernelMessagesOf } from '../doctor/kernel-log.ts';
+import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import type { DiagnosedNode } from '../doctor/patient.ts';
 import { findingKinds, isProblem } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
@@ -14,17 +14,17 @@ export const diskDetailParts = ['disks', 'systemDisk', 'mounts'] as const;
 
 const commands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
 
-const checksOf = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+const runFaultChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
   runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => commands.includes(command));
 
-const idOf = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
+const getFaultId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
 
 const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterStep === 'stop';
 
 const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => lastValue(getDetail('kernelLog')) ?? [];
 
 const lastBootMessage = (diagnosed: DiagnosedNode) =>
-  kernelMessagesOf(kernelLogOf(diagnosed)).findLast(({ isOfBoot }) => isOfBoot);
+  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isOfBoot }) => isOfBoot);
 
 /**
  * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log
@@ -39,10 +39,10 @@ function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: D
 /** Records a machine's faults before it goes down, so that they are not blamed on the step. */
 export function noteFaults(diagnosed: DiagnosedNode): NotedFaults {
   // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
-  const checks = [diagnosed, { ...diagnosed, now: bootedAt(diagnosed.node) ?? diagnosed.now }].flatMap(checksOf);
+  const checks = [diagnosed, { ...diagnosed, now: bootedAt(diagnosed.node) ?? diagnosed.now }].flatMap(runFaultChecks);
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
-    found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(idOf)))],
+    found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(getFaultId)))],
     ...(kernelLogOf(diagnosed).length > 0 && !lastBootMessage(diagnosed) && { isLogWrapped: true }),
   };
 }
@@ -52,10 +52,10 @@ export function noteFaults(diagnosed: DiagnosedNode): NotedFaults {
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
 export function judgeFaults(noted: NotedFaults, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
-  const checks = checksOf(diagnosed).filter(({ command }) => noted.read.includes(command));
+  const checks = runFaultChecks(diagnosed).filter(({ command }) => noted.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)
-    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(idOf(one)))
+    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(getFaultId(one)))
     .filter((one) => !(noted.isLogWrapped && isBootError(one, diagnosed)));
   // After a rollback, Talos may be too old for a check.
   const unread = checks.flatMap(({ command, error }) =>

@@ -47,16 +47,16 @@ function serverProblems({ survey }: PlanInput): readonly ClusterProblem[] {
   });
 }
 
-const problemsOf = (input: PlanInput): readonly ClusterProblem[] => [
+const findClusterProblems = (input: PlanInput): readonly ClusterProblem[] => [
   ...nodeProblems(input),
   ...etcdProblems(input),
   ...serverProblems(input),
 ];
 
 /** Lists the problems that exist before the run, so that they are not blamed on it. */
-export function baselineOf(input: PlanInput): NonNullable<RunPlan['baseline']> {
+export function buildProblemBaseline(input: PlanInput): NonNullable<RunPlan['baseline']> {
   const isUnread = lastValue(input.survey.cluster.apiServers) === null;
-  return [...problemsOf(input).map(({ key }) => key), ...(isUnread ? [unreadServersKey] : [])];
+  return [...findClusterProblems(input).map(({ key }) => key), ...(isUnread ? [unreadServersKey] : [])];
 }
 
 /** The run has taken these nodes down on purpose or has already reported them as failed. */

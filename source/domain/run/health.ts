@@ -17,7 +17,7 @@ export interface ObservedFacts {
 }
 
 /** A node that reported nothing itself counts as not responding. */
-export function observationOf(facts: ObservedFacts): Observation {
+export function buildObservation(facts: ObservedFacts): Observation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const reported = [machineStatus, version, bootId, extensions, services, kubernetes];
   const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];

@@ -47,7 +47,7 @@ export const stepName = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>): s
   task.kind === 'apply' && task.upgrade?.part ? partNames[task.upgrade.part] : nounFor(task.kind, plan);
 
 /** Only an upgrade names just the cluster as its target, because "Reset homelab" would suggest all of its nodes. */
-function subjectOf({ task, step, clusterName, nodes }: Task) {
+function getRunSubject({ task, step, clusterName, nodes }: Task) {
   const noun = nounFor(task.kind, { task, step });
   if (task.kind === 'upgrade') return { noun, target: clusterName };
   if (task.kind === 'apply' && task.upgrade) return { noun, target: `${clusterName} to ${task.upgrade.to}` };
@@ -65,24 +65,26 @@ const versionsText = ({ from, to }: { readonly from: string; readonly to: string
 
 /** Returns e.g. "Upgrade of homelab: v1.13.1 → v1.13.3" or "Reboot of intel in homelab". */
 export function taskTitle(task: Task): string {
-  const { noun, target } = subjectOf(task);
+  const { noun, target } = getRunSubject(task);
   return `${capital(noun)} of ${target}${task.step ? `: ${versionsText(task.step)}` : ''}`;
 }
 
 /** Returns the title, which is shortened for a Talos upgrade, e.g. "Upgrade homelab v1.13.1 → v1.13.3". */
 export function taskHeading(task: Task): string {
-  const { noun, target } = subjectOf(task);
+  const { noun, target } = getRunSubject(task);
   return task.step ? `${capital(noun)} ${target} ${versionsText(task.step)}` : taskTitle(task);
 }
 
 /** Returns e.g. "an upgrade of homelab to v1.13.3" or "a reboot of 2 nodes in homelab". */
 export function describeRunTask(task: Task): string {
-  const { noun, target } = subjectOf(task);
+  const { noun, target } = getRunSubject(task);
   return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }
 
 /** A run is counted in steps if a node has several or the tasks differ. Otherwise it is counted in nodes. */
-export const unitOf = (nodes: readonly { readonly address: string; readonly task?: unknown }[]): 'node' | 'step' => {
+export const getRunUnit = (
+  nodes: readonly { readonly address: string; readonly task?: unknown }[],
+): 'node' | 'step' => {
   const isEachOnce = new Set(nodes.map(({ address }) => address)).size === nodes.length;
   return isEachOnce && nodes.every(({ task }) => task === nodes[0]?.task) ? 'node' : 'step';
 };

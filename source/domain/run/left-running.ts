@@ -1,6 +1,6 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { hasRebooted, isLeftCordoned, otherDefault } from './health.ts';
-import { turnOf } from './turn.ts';
+import { getCurrentStep } from './turn.ts';
 import type { NodeState, RunNode, RunState } from './types.ts';
 
 /** Whether the run cordoned the node and has not observed it uncordoned since. */
@@ -22,15 +22,15 @@ export function cordonsLeft({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): 
 
 /** If the run is aborted during its own drain, it removes its cordon before writing the report. */
 export const isInOwnDrain = (state: RunState): boolean =>
-  state.step?.isStarted === false && turnOf(state)?.own.before?.isDrainedFirst === true;
+  state.step?.isStarted === false && getCurrentStep(state)?.own.before?.isDrainedFirst === true;
 
 /** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
-export function leftRunningOf(state: RunState): readonly string[] {
+export function describeRunLeftovers(state: RunState): readonly string[] {
   return [...ofStep(state), ...state.plan.nodes.flatMap((_, index) => leftByStep(state, index))];
 }
 
 function ofStep(state: RunState): readonly string[] {
-  const [turn, { step }] = [turnOf(state), state];
+  const [turn, { step }] = [getCurrentStep(state), state];
   if (!step || !turn) return [];
   const { name } = turn.node;
   const talosctl = `talosctl ${step.action} of ${name}`;

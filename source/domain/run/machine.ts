@@ -1,12 +1,13 @@
-import { checked, choicesOf, confirmed } from './choices.ts';
+import { checked, confirmed, listAvailableChoices } from './choices.ts';
 import { kinds } from './kinds.ts';
-import { leftRunningOf } from './left-running.ts';
+import { describeRunLeftovers } from './left-running.ts';
 import { withoutOverrides, withReducedStorageBlockers } from './overrides.ts';
 import { advanceStep, stopWaiting } from './step.ts';
 import {
   disturbancesOfStep,
   end,
   finish,
+  getCurrentStep,
   halt,
   isAwaitingStorage,
   isInFinalCheck,
@@ -15,17 +16,16 @@ import {
   stay,
   taskAt,
   toNext,
-  turnOf,
   watchAgain,
   withOwn,
   withStorage,
 } from './turn.ts';
-import type { Advance, Choice, EventOf, NodeState, RunEvent, RunPlan, RunState, StorageWait } from './types.ts';
+import type { Advance, Choice, NodeState, RunEvent, RunEventOfType, RunPlan, RunState, StorageWait } from './types.ts';
 
 /** A choice that is not currently offered is ignored. */
-function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advance {
-  const turn = turnOf(state);
-  if (!turn || turn.node.address !== address || !choicesOf(state).includes(choice)) return stay(state);
+function choose(state: RunState, { address, choice }: RunEventOfType<'chosen'>): Advance {
+  const turn = getCurrentStep(state);
+  if (!turn || turn.node.address !== address || !listAvailableChoices(state).includes(choice)) return stay(state);
   switch (choice) {
     case 'retry':
       return proceed({
@@ -50,7 +50,7 @@ function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advanc
     case 'skip':
       return toNext(state, { state: 'skipped' });
     case 'abort':
-      return end(state, 'aborted', leftRunningOf(state));
+      return end(state, 'aborted', describeRunLeftovers(state));
     default:
       return withStep(state, choice);
   }
@@ -58,7 +58,7 @@ function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advanc
 
 /** These choices concern an existing step. None of them starts talosctl. */
 function withStep(state: RunState, choice: Extract<Choice, 'watch' | 'uncordon' | 'end talosctl'>): Advance {
-  const [turn, { step }] = [turnOf(state), state];
+  const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step) return stay(state);
   const about = { address: turn.node.address, ticket: step.ticket };
   if (choice === 'end talosctl') return { state, effects: [{ type: 'end step', ...about }] };
@@ -157,24 +157,24 @@ function isExpectedResponse(
   phase: RunState['phase'],
   event: { readonly ticket: number; readonly address?: string },
 ): boolean {
-  const isHere = event.address === undefined || event.address === turnOf(state)?.node.address;
+  const isHere = event.address === undefined || event.address === getCurrentStep(state)?.node.address;
   return state.phase === phase && event.ticket === state.ticket && isHere;
 }
 
-function storageRead(state: RunState, event: EventOf<'storage awaited' | 'storage whole'>): Advance {
+function storageRead(state: RunState, event: RunEventOfType<'storage awaited' | 'storage whole'>): Advance {
   if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return stay(state);
   if (event.type === 'storage awaited') return stay(withStorage(state, { awaited: event.awaited }));
   // The wait before a repair accepts any storage status, so it does not clear `wasNodeDown`.
   return proceed(state.storage?.isRepair ? state : withStorage(state, { wasNodeDown: false }), true);
 }
 
-function clusterChecked(state: RunState, { problems, isFinal, ticket }: EventOf<'cluster checked'>): Advance {
+function clusterChecked(state: RunState, { problems, isFinal, ticket }: RunEventOfType<'cluster checked'>): Advance {
   if (!isInFinalCheck(state) || ticket !== state.ticket) return stay(state);
   return (isFinal ? finish : stay)({ ...state, finalProblems: problems });
 }
 
 /** If Kubernetes was unreadable during planning, the run discovers storage here and must wait for it first. */
-function afterCheck(before: RunState, event: EventOf<'checked'>): Advance {
+function afterCheck(before: RunState, event: RunEventOfType<'checked'>): Advance {
   const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
   if (!event.isStorageFound || state.storage) return checked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
@@ -182,13 +182,13 @@ function afterCheck(before: RunState, event: EventOf<'checked'>): Advance {
 }
 
 /** An earlier snapshot is kept, because pulling the images again may not produce a new one. */
-function prepared(state: RunState, { problems, snapshot }: EventOf<'prepared'>): Advance {
+function prepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): Advance {
   const next = { ...state, snapshot: snapshot ?? state.snapshot };
   return problems.length > 0 ? halt(next, problems) : proceed({ ...next, isPrepared: true });
 }
 
 /** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
-function trialOver(state: RunState, { ticket }: EventOf<'trial over'>): Advance {
+function trialOver(state: RunState, { ticket }: RunEventOfType<'trial over'>): Advance {
   const { step, phase } = state;
   if (step?.ticket !== ticket || step.action !== 'apply' || step.isTrialOver) return stay(state);
   const next = { ...state, step: { ...step, isTrialOver: true } };
@@ -197,7 +197,7 @@ function trialOver(state: RunState, { ticket }: EventOf<'trial over'>): Advance 
 }
 
 /** The node's configuration no longer matches the prompt, so the node is observed again. */
-function trialChanged(state: RunState, { ticket }: EventOf<'trial changed'>): Advance {
+function trialChanged(state: RunState, { ticket }: RunEventOfType<'trial changed'>): Advance {
   if (state.step?.ticket !== ticket) return stay(state);
   if (state.phase === 'paused') return watchAgain({ ...state, pauseWanted: state.reasons });
   return state.phase === 'confirming' ? watchAgain(state) : stay(state);
@@ -239,7 +239,7 @@ function continued(state: RunState): Advance {
 
 /** Repeats open requests, watches a step that may have been started, and leaves a waiting run waiting. */
 function resumed(state: RunState): Advance {
-  const [turn, { step, phase }] = [turnOf(state), state];
+  const [turn, { step, phase }] = [getCurrentStep(state), state];
   if (phase === 'paused' || !turn) return stay(state);
   if (phase !== 'working' && phase !== 'failed') return proceed(state);
   if (!step) return stay(state);

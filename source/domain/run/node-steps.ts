@@ -2,14 +2,14 @@ import { hasRebooted, isCodeZero } from './health.ts';
 import type { Turn } from './kinds/kind.ts';
 import { actions, kinds } from './kinds.ts';
 import {
-  followedCommandOf,
+  getCommandTraits,
+  getProgressStepNames,
   type ProgressState,
   type ProgressStep,
   type ReportedProgress,
   type StepName,
-  stepNamesOf,
 } from './progress.ts';
-import { turnOf, upgradeIn } from './turn.ts';
+import { getCurrentStep, upgradeIn } from './turn.ts';
 import type { RunState, Step } from './types.ts';
 
 /** talos-tui adds the `verify` step because talosctl's report alone is not enough. */
@@ -54,7 +54,7 @@ function mayGoDown({ step, told: reported }: Watched): boolean {
   return hasBegun('reboot') || (reported.generation === 'legacy' && hasBegun('install'));
 }
 
-function ownWatchOf(watched: Watched): OwnWatch {
+function getObservedProgress(watched: Watched): OwnWatch {
   const { seen, turn, told: reported } = watched;
   const { before, seen: now } = turn.own;
   const isBootReported = reported?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
@@ -145,7 +145,7 @@ function isNeverDrained({ told: reported }: Watched, { isBooted }: OwnWatch): bo
 }
 
 function withOwnWatch(all: readonly StepRow[], watched: Watched): readonly StepRow[] {
-  const watch = ownWatchOf(watched);
+  const watch = getObservedProgress(watched);
   const isSkipped = ({ name, state }: StepRow): boolean =>
     name === 'uncordon' && state === 'waiting' && isNeverDrained(watched, watch);
   const rows = all.filter((row) => !isSkipped(row));
@@ -204,8 +204,8 @@ interface NodeStepsInput {
 }
 
 /** Returns the steps that talosctl is expected to report, for use before it has printed any. */
-const namesOf = ({ action, command: { command } }: Step): readonly StepName[] =>
-  stepNamesOf(followedCommandOf(action, command));
+const getExpectedStepNames = ({ action, command: { command } }: Step): readonly StepName[] =>
+  getProgressStepNames(getCommandTraits(action, command));
 
 const waiting = (name: StepRow['name']): StepRow => ({
   name,
@@ -216,7 +216,7 @@ const waiting = (name: StepRow['name']): StepRow => ({
 });
 
 function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedProgress | null): readonly StepRow[] {
-  const all: readonly StepRow[] = reported?.steps ?? namesOf(step).map(waiting);
+  const all: readonly StepRow[] = reported?.steps ?? getExpectedStepNames(step).map(waiting);
   // The command is the same for all nodes, but a worker has no etcd to leave.
   const rows = all.filter(({ name }) => name !== 'leave' || node.role !== 'worker');
   const names = rows.map(({ name }) => name);
@@ -234,7 +234,7 @@ function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedPr
  * step is over. The list is empty if nothing was started on the node.
  */
 export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput): readonly StepRow[] {
-  const [turn, { step }] = [turnOf(state), state];
+  const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step || turn.own.starts === 0) return [];
   const reported = followed?.ticket === step.ticket ? followed.told : null;
   const seen = sightings?.address === turn.node.address ? sightings : null;
@@ -243,7 +243,7 @@ export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput):
 }
 
 /** Classifies the current step by what determines its typical duration. */
-export function workOf({ action, plan }: RunState): 'reboot' | 'image' | 'setting' {
+export function getStepDurationKind({ action, plan }: RunState): 'reboot' | 'image' | 'setting' {
   if (actions[action].takesDown) return 'reboot';
   return upgradeIn(plan.task) === null ? 'setting' : 'image';
 }

@@ -1,17 +1,17 @@
 import { lastValue } from '../loaded.ts';
-import { identityOf } from '../machine.ts';
-import { minorOf } from '../minors.ts';
+import { getNodeIdentity } from '../machine.ts';
+import { getMinorVersion } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
-import { isControlPlane, kubernetesVersionOf } from '../node-facts.ts';
+import { getKubernetesVersion, isControlPlane } from '../node-facts.ts';
 import type { PowerPlan } from '../power/types.ts';
 import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
-import { type ReleaseTable, releaseOf } from '../releases.ts';
+import { findRelease, type ReleaseTable } from '../releases.ts';
 import { extensionsAfterEdits } from '../schematic-change.ts';
 import { goesBack, partsIn, withoutVariant } from '../upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
 import { compareVersions } from '../versions.ts';
-import { baselineOf } from './final-check.ts';
+import { buildProblemBaseline } from './final-check.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isPower, staysAway } from './kinds.ts';
 import { plannedStorage } from './storage-wait.ts';
@@ -21,12 +21,12 @@ import type { PowerStepTask, RunNode, RunPlan, RunState, RunTask } from './types
 type RunOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
 
 /** Freezes the plan for a run. Returns null if it is not ready or lacks something that a run needs. */
-export function runPlanOf(plan: Plan, input: PlanInput, options: RunOptions): RunPlan | null {
+export function buildUpgradeRunPlan(plan: Plan, input: PlanInput, options: RunOptions): RunPlan | null {
   const clusterId = lastValue(input.survey.cluster.clusterId);
   const { step } = plan;
   if (plan.verdict !== 'ready' || step === null || clusterId === null) return null;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade');
-  const nodes = upgraded.map((node) => runNodeOf(node, input)).filter((node) => node !== null);
+  const nodes = upgraded.map((node) => toRunNode(node, input)).filter((node) => node !== null);
   if (nodes.length < upgraded.length) return null;
   const { soak, gateCommand, gateRetries } = options;
   return {
@@ -39,16 +39,16 @@ export function runPlanOf(plan: Plan, input: PlanInput, options: RunOptions): Ru
     soak,
     gateCommand,
     gateRetries,
-    overridden: overriddenOf(plan),
-    etcdMinor: etcdMinorOf(step, input.releases),
+    overridden: listOverriddenReasons(plan),
+    etcdMinor: getEtcdMinorChange(step, input.releases),
     controlPlanesStaying: plan.nodes.filter((node) => staysBehind(node, step)).length,
     afterwards: [],
-    baseline: baselineOf(input),
+    baseline: buildProblemBaseline(input),
     ...plannedStorage(input),
   };
 }
 
-function runNodeOf({ image, command, from, to, ...node }: NodePlan, input: PlanInput): RunNode | null {
+function toRunNode({ image, command, from, to, ...node }: NodePlan, input: PlanInput): RunNode | null {
   if (!image?.image || !command || from === null || to === null) return null;
   const { address, name, role, confirmation } = node;
   return {
@@ -70,7 +70,7 @@ function runNodeOf({ image, command, from, to, ...node }: NodePlan, input: PlanI
 
 function identityAt(address: string, { nodes }: PlanInput): string | null {
   const node = nodes.find((one) => one.address === address);
-  return node ? identityOf(node) : null;
+  return node ? getNodeIdentity(node) : null;
 }
 
 /** Versions are left out because a new Talos brings different ones. */
@@ -79,14 +79,14 @@ function extensionNames(address: string, { nodes }: PlanInput): readonly string[
   return (node && lastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
 }
 
-function overriddenOf({ checks }: Pick<Plan, 'checks'>): readonly string[] {
+function listOverriddenReasons({ checks }: Pick<Plan, 'checks'>): readonly string[] {
   const findings = checks.flatMap((check) => check.findings);
   return findings.filter(({ isOverridden }) => isOverridden).map(({ reason }) => reason);
 }
 
-function etcdMinorOf({ etcd, from, to }: TalosStep, releases: ReleaseTable): RunPlan['etcdMinor'] {
+function getEtcdMinorChange({ etcd, from, to }: TalosStep, releases: ReleaseTable): RunPlan['etcdMinor'] {
   if (etcd) return 'changes';
-  const isKnown = [from, to].every((version) => releaseOf(releases, version)?.etcd);
+  const isKnown = [from, to].every((version) => findRelease(releases, version)?.etcd);
   return isKnown ? 'same' : 'not known';
 }
 
@@ -118,9 +118,12 @@ export function kubernetesSteps<Node extends { readonly address: string }>(
 
 /** Returns the patch being upgraded from: the newest running one that is older than `to` and of the same minor. */
 function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefined {
-  const running = nodes.map((node) => withoutVariant(kubernetesVersionOf(node) ?? ''));
+  const running = nodes.map((node) => withoutVariant(getKubernetesVersion(node) ?? ''));
   return running
-    .filter((one) => minorOf(one) !== null && minorOf(one) === minorOf(to) && compareVersions(one, to) < 0)
+    .filter(
+      (one) =>
+        getMinorVersion(one) !== null && getMinorVersion(one) === getMinorVersion(to) && compareVersions(one, to) < 0,
+    )
     .toSorted(compareVersions)
     .at(-1);
 }
@@ -175,14 +178,14 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
     etcdMinor: 'same',
     controlPlanesStaying: 0,
     afterwards: plan.afterwards,
-    ...(!endsService(shared.task, nodes, input) && { baseline: baselineOf(input) }),
+    ...(!endsService(shared.task, nodes, input) && { baseline: buildProblemBaseline(input) }),
     ...plannedStorage(input),
   };
 }
 
 /** The machine may have come back with another address from DHCP. */
 function addressNow({ address, identity }: RunNode, nodes: readonly NodeRecord[]): string {
-  const isIt = (node: NodeRecord): boolean => identityOf(node) === identity;
+  const isIt = (node: NodeRecord): boolean => getNodeIdentity(node) === identity;
   const there = nodes.find((node) => node.address === address);
   if (identity === null || (there && isIt(there))) return address;
   return nodes.find(isIt)?.address ?? address;

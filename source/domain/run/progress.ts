@@ -97,7 +97,7 @@ function namesOfEnd({ action, isDrained }: FollowedCommand): readonly StepName[]
 }
 
 /** Returns the steps of a command in the order in which they happen. */
-export function stepNamesOf(command: FollowedCommand): readonly StepName[] {
+export function getProgressStepNames(command: FollowedCommand): readonly StepName[] {
   const { action, generation, isDrained } = command;
   if (action === 'shutdown' || action === 'reset') return namesOfEnd(command);
   // An apply takes only a moment, so it has no steps.
@@ -113,7 +113,7 @@ export function stepNamesOf(command: FollowedCommand): readonly StepName[] {
  * Only a talosctl that drives the upgrade itself is given a drain flag (preflight/planned-commands.ts), so without one
  * the node drives it. `command` excludes the program, as in a `PlannedCommand`.
  */
-export function followedCommandOf(action: Action, command: readonly string[]): FollowedCommand {
+export function getCommandTraits(action: Action, command: readonly string[]): FollowedCommand {
   if (action === 'shutdown' || action === 'reset') {
     const isForced = command.includes('--force') || command.includes('--graceful=false');
     return { action, generation: 'legacy', isDrained: !isForced };
@@ -135,10 +135,10 @@ export function followedCommandOf(action: Action, command: readonly string[]): F
  * upgrade, the result is `no` if the server refused and unknown otherwise. A rollback returns before the node goes
  * down, so its success proves nothing.
  */
-export function installedOf(progress: ReportedProgress, action: Action, end: StepEnd): Installed {
+export function inferInstalled(progress: ReportedProgress, action: Action, end: StepEnd): Installed {
   const isRefused = progress.problems.some((problem) => problem.isRefusal);
   if (action !== 'upgrade') return isRefused ? 'no' : 'not known';
-  const install = stateOf(progress, 'install');
+  const install = getStepState(progress, 'install');
   if (install === 'done') return 'yes';
   if (install === 'failed' || isRefused) return 'no';
   return progress.generation === 'legacy' ? byNode(progress) : byTalosctl(progress, install, end);
@@ -151,13 +151,13 @@ export function isLostInDrain({ generation, steps }: ReportedProgress, end: Step
   return end.kind === 'unknown' && generation === 'client-driven' && isBegun && reboot?.state === 'waiting';
 }
 
-const stateOf = ({ steps }: ReportedProgress, name: StepName): ProgressState | null =>
+const getStepState = ({ steps }: ReportedProgress, name: StepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
 /** The node continues without talosctl, so only a failure in an earlier step proves that nothing was installed. */
 function byNode(progress: ReportedProgress): Installed {
   const before: readonly StepName[] = ['pull', 'drain', 'stop'];
-  return before.some((name) => stateOf(progress, name) === 'failed') ? 'no' : 'not known';
+  return before.some((name) => getStepState(progress, name) === 'failed') ? 'no' : 'not known';
 }
 
 /** talosctl runs the steps itself and never drains or reboots before the installation is done. */

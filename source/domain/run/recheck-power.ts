@@ -1,7 +1,7 @@
 import { lastValue } from '../loaded.ts';
-import { isFrom, minorOf } from '../minors.ts';
+import { getMinorVersion, isFrom } from '../minors.ts';
 import { type NodeRecord, type Role, roleOfNode } from '../node.ts';
-import { memberOn, talosVersionOf } from '../node-facts.ts';
+import { getTalosVersion, memberOn } from '../node-facts.ts';
 import { rebootOfStaged } from '../power/apply.ts';
 import { makePowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
@@ -10,15 +10,15 @@ import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
-import { defaultVersionOf } from '../preflight/next-boot.ts';
+import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Check, Plan, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
-import { type Finding, surveyOf } from '../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
-import { beforeOf, cordonOf } from './cordons.ts';
-import { findApiServerBlocker, goneOf } from './etcd.ts';
+import { captureStateBeforeStep, getCordonState } from './cordons.ts';
+import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
 import type { Turn } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { staysAway } from './kinds.ts';
@@ -82,13 +82,13 @@ export function recheckPower(
   const { overrides, ...ofTask } = task;
   const wanted = ofTask.kind === 'apply' && action === 'reboot' ? rebootOfStaged : ofTask;
   const request = { task: wanted, addresses: [node.address], overrides };
-  const plan = makePowerPlan(input, request, goneOf(run, input.etcd));
+  const plan = makePowerPlan(input, request, listNodesTakenDown(run, input.etcd));
   const [planned] = plan.nodes;
   const record = input.nodes.find(({ address }) => address === node.address);
   const checks = plan.checks.map((check) => (isJudgedWhole(run, task, check) ? asWarning(check) : check));
   const findings = checks.flatMap((check) => check.findings);
-  const isCordonKnown = record !== undefined && cordonOf(input, record) !== undefined;
-  const before = record ? beforeOf(input, record, bootId) : null;
+  const isCordonKnown = record !== undefined && getCordonState(input, record) !== undefined;
+  const before = record ? captureStateBeforeStep(input, record, bootId) : null;
   const reading = plan.checks.filter(({ status }) => status === 'reading');
   const isUnknown = ({ id }: PowerCheck): boolean => id === 'kubernetes';
   const isLastNow = planned?.confirmation === 'cluster' && node.confirmation !== 'cluster';
@@ -131,11 +131,11 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
     return { blocked: [`${node.name} is no longer a node of this cluster`], found: null, checks: [] };
   }
   const restarted: Restarted = { ...question, record, role: roleOfNode(record) ?? node.role };
-  const etcd = etcdOf(restarted);
+  const etcd = checkEtcdForRestart(restarted);
   const own = [...findSessionBlockers(input), ...findNodeBlockers(restarted, action)];
   const blocked = [
     ...own,
-    ...presentOf(etcd.unknown, etcd.breaks),
+    ...withoutNulls(etcd.unknown, etcd.breaks),
     ...apiServerBlockers(restarted),
     ...(action === 'rollback' ? [...findRollbackBlockers(restarted), ...findKubeDowngradeBlockers(restarted)] : []),
   ];
@@ -148,10 +148,10 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
 
 function apiServerBlockers({ run, node, input, role }: Restarted): readonly string[] {
   const servers = lastValue(input.survey.cluster.apiServers) ?? [];
-  return role === 'worker' ? [] : presentOf(findApiServerBlocker(run, node, input.etcd, servers));
+  return role === 'worker' ? [] : withoutNulls(findApiServerBlocker(run, node, input.etcd, servers));
 }
 
-const presentOf = (...reasons: readonly (string | null)[]): readonly string[] =>
+const withoutNulls = (...reasons: readonly (string | null)[]): readonly string[] =>
   reasons.filter((reason) => reason !== null);
 
 function findSessionBlockers({ readOnly, trouble }: PlanInput): readonly string[] {
@@ -173,12 +173,12 @@ function findNodeBlockers(restarted: Restarted, action: Restart): readonly strin
       .filter((one) => !isWarning(one) && !(action === 'rollback' && one.key === 'stage/booting'))
       .map(sentence),
     ...(reading === null ? [] : [`still reading ${reading}`]),
-    ...(talosVersionOf(record) === null ? [`the Talos version of ${node.name} is unknown`] : []),
+    ...(getTalosVersion(record) === null ? [`the Talos version of ${node.name} is unknown`] : []),
   ];
 }
 
 /** Only this one node goes down, so no earlier losses are counted. */
-function etcdOf({ input, record, node, role }: Restarted): EtcdBlockers {
+function checkEtcdForRestart({ input, record, node, role }: Restarted): EtcdBlockers {
   const memberId = role === 'worker' ? null : memberOn(record, input.etcd);
   return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
@@ -186,14 +186,14 @@ function etcdOf({ input, record, node, role }: Restarted): EtcdBlockers {
 /** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
 function findRollbackBlockers({ run, node, record, role, input }: Restarted): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
-  const version = talosVersionOf(record);
+  const version = getTalosVersion(record);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
-  if (version === fromVersion && defaultVersionOf(input.survey, address) === toVersion) return [];
+  if (version === fromVersion && getDefaultBootVersion(input.survey, address) === toVersion) return [];
   const elsewhere =
     version === null || version === toVersion
       ? []
       : [`${name} runs ${version}, not ${toVersion}, so a rollback would not return it to ${fromVersion}`];
-  const { configuration } = surveyOf(input.survey, address);
+  const { configuration } = getNodeSurvey(input.survey, address);
   const unreadable = findDowngradeConfigBlocker(name, configuration, version, fromVersion);
   if (unreadable !== null) return [...elsewhere, unreadable];
   const { etcdMinor, step } = run.plan;
@@ -202,7 +202,7 @@ function findRollbackBlockers({ run, node, record, role, input }: Restarted): re
     return [...elsewhere, 'unknown whether the etcd minor changed; if it did, the old etcd may not start'];
   }
   const isOldAround = input.nodes.some((other) => {
-    const running = talosVersionOf(other);
+    const running = getTalosVersion(other);
     const isOther = other.address !== address && roleOfNode(other) === 'controlplane';
     return isOther && running !== null && hasOldEtcd(running, step);
   });
@@ -212,7 +212,7 @@ function findRollbackBlockers({ run, node, record, role, input }: Restarted): re
 }
 
 const kubernetesAfterRollback = ({ input, node, record }: Restarted) =>
-  talosVersionOf(record) === node.fromVersion
+  getTalosVersion(record) === node.fromVersion
     ? []
     : defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
@@ -223,7 +223,7 @@ function findKubeDowngradeBlockers(restarted: Restarted): readonly string[] {
     (other) =>
       other !== record &&
       roleOfNode(other) === 'controlplane' &&
-      minorOf(talosVersionOf(other) ?? '') === minorOf(node.fromVersion),
+      getMinorVersion(getTalosVersion(other) ?? '') === getMinorVersion(node.fromVersion),
   );
   return kubernetesAfterRollback(restarted)
     .filter(({ kind, parts }) => kind === 'back' && parts.includes('kube-apiserver') && !isOldAround)
@@ -236,7 +236,7 @@ function buildRestartConfirmation(
   ofEtcd: readonly string[],
 ): Rechecked['found'] {
   const { input, record, role, node, bootId } = restarted;
-  const before = beforeOf(input, record, bootId);
+  const before = captureStateBeforeStep(input, record, bootId);
   const command = commandOn(input, record, commandFor(restarted, action));
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
@@ -261,7 +261,7 @@ function buildRestartConfirmation(
 /** 30 minutes is talosctl's default; a rollback does not wait (docs/dev/talos.md, "Reboot, shutdown, reset"). */
 function commandFor({ input, record }: Restarted, action: Restart): readonly string[] {
   if (action === 'rollback') return ['rollback'];
-  const { version } = programFor(talosVersionOf(record), input.survey.cluster.programs);
+  const { version } = programFor(getTalosVersion(record), input.survey.cluster.programs);
   const isNewProgram = isFrom('1.13', lastValue(version)) === true;
   return ['reboot', '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }

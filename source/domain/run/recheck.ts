@@ -5,8 +5,8 @@ import type { Check, CheckId, NodePlan, Override, PlanInput } from '../preflight
 import type { Finding, Survey } from '../preflight/survey.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
-import { beforeOf, cordonOf, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
-import { goneOf } from './etcd.ts';
+import { captureStateBeforeStep, getCordonState, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
+import { listNodesTakenDown } from './etcd.ts';
 import type { Turn } from './kinds/kind.ts';
 import { isPower } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
@@ -21,7 +21,7 @@ import {
   sentence,
 } from './recheck-power.ts';
 import { withoutAwaited } from './storage-wait.ts';
-import { turnOf } from './turn.ts';
+import { getCurrentStep } from './turn.ts';
 import type { Action, RunNode, RunState } from './types.ts';
 
 /** A node under repair may fail these checks without blocking another attempt. */
@@ -104,7 +104,7 @@ function withoutBoot(record: NodeRecord): NodeRecord {
  */
 export function recheck(run: RunState, action: Action, cluster: PlanInput, bootId: string | null): Rechecked {
   const input = withoutAwaited(run, cluster);
-  const turn = turnOf(run);
+  const turn = getCurrentStep(run);
   if (!turn) throw new RangeError('every step is over');
   if (isPower(turn.task)) return recheckPower(run, turn.node, turn.task, action, input, bootId);
   const plan = makePlan(narrowed(run, turn, input));
@@ -120,7 +120,7 @@ function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
   const { nodes, choices, step, task } = run.plan;
   const rest = [...new Set(nodes.slice(run.at).map(({ address }) => address))];
   if (isPower(task)) {
-    return makePowerPlan(input, { task, addresses: rest, overrides: [] }, goneOf(run, input.etcd)).checks;
+    return makePowerPlan(input, { task, addresses: rest, overrides: [] }, listNodesTakenDown(run, input.etcd)).checks;
   }
   const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
   const target = { ...choices.target, version: step?.to ?? null };
@@ -133,7 +133,7 @@ export function areOverridesOver(run: RunState, input: PlanInput): readonly bool
   const checks = overrides.length === 0 ? [] : checksOfRest(run, input);
   const isRead = checks.every(({ status }) => status !== 'reading');
   // A quorum override for a node that stays down remains in force for the later nodes.
-  const gone = goneOf(run, input.etcd).map(({ address }) => address);
+  const gone = listNodesTakenDown(run, input.etcd).map(({ address }) => address);
   return overrides.map(({ check, address, key }) => {
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
     const isThere = findings.some((one) => one.address === address && (key === undefined || key === one.key));
@@ -147,10 +147,10 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
   const planned = plan.nodes.find(({ address }) => address === node.address);
   const checks = own.starts > 0 ? checksOfRepair(question) : plan.checks;
   const findings = checks.flatMap((check) => check.findings);
-  const isCordonLeft = isOwnCordon(run, question) && record !== undefined && cordonOf(input, record) === true;
-  const isCordonKnown = own.starts > 0 || (record && cordonOf(input, record) !== undefined);
+  const isCordonLeft = isOwnCordon(run, question) && record !== undefined && getCordonState(input, record) === true;
+  const isCordonKnown = own.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
-  const before = record ? beforeOf(input, record, bootId) : null;
+  const before = record ? captureStateBeforeStep(input, record, bootId) : null;
   const warnings = [
     ...findings.filter(isWarning).map(({ reason }) => reason),
     ...(isCordonLeft ? [`${node.name} is still cordoned from the last try`] : []),
@@ -161,7 +161,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
       ...(input.readOnly ? ['this session is read-only'] : []),
       ...(planned ? findPlanMismatches(question, planned) : [`${node.name} is no longer a node of this cluster`]),
       ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
-      ...blockedOf(findings),
+      ...describeBlockers(findings),
       ...reading.map(({ summary }) => `still ${summary}`),
     ],
     // Two checks may report the same silent node.
@@ -171,7 +171,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
 }
 
 /** Nothing can be overridden during a run, so the remedies leave out that offer. */
-function blockedOf(findings: readonly Finding[]): readonly string[] {
+function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
   const sentences = blocked.map((one) => sentence({ ...one, remedy: one.fix ?? one.remedy }));
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);

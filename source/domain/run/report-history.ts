@@ -3,7 +3,7 @@ import { summarizeStorageBlockers } from '../storage/obstacles.ts';
 import { describeRunChoice } from './choice-words.ts';
 import { actions } from './kinds.ts';
 import { advance, begin } from './machine.ts';
-import { turnOf } from './turn.ts';
+import { getCurrentStep } from './turn.ts';
 import type { Action, Installed, PendingConfirmation, RunEvent, RunPlan, RunState, StepEnd } from './types.ts';
 
 /** This is a journal event with its time in ms since the epoch. */
@@ -63,7 +63,7 @@ interface Passage extends TimedEvent {
 }
 
 /** Returns only the events that had an effect, which excludes late responses and unexpected confirmations. */
-function passagesOf(plan: RunPlan, entries: readonly TimedEvent[]): readonly Passage[] {
+function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): readonly Passage[] {
   let before = begin(plan).state;
   return entries.flatMap(({ at, event }) => {
     const { state: after, effects } = advance(before, event);
@@ -94,7 +94,7 @@ function confirmedCommand(passage: Passage, asked: PendingConfirmation | null): 
   };
 }
 
-function changeOf({ at, event }: Passage): Partial<CommandRecord> {
+function getCommandUpdate({ at, event }: Passage): Partial<CommandRecord> {
   if (event.type === 'started') return { startedAt: at };
   if (event.type === 'step ended') return { endedAt: at, end: event.end, installed: event.installed };
   return event.type === 'not started' ? { neverStarted: event.reason } : {};
@@ -105,23 +105,25 @@ function withPassage(commands: readonly CommandRecord[], passage: Passage): read
   if (begun) return [...commands, begun];
   const { event } = passage;
   const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
-  const change = changeOf(passage);
+  const change = getCommandUpdate(passage);
   return commands.map((one) => (one.ticket === ticket ? { ...one, ...change } : one));
 }
 
 const isOver = (state: string | undefined): boolean => state === 'done' || state === 'failed' || state === 'skipped';
 
 function turnRecord(passages: readonly Passage[], index: number): TurnRecord {
-  const startsOf = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
-  const stateOf = ({ nodes }: RunState) => nodes[index]?.state;
-  const first = passages.find(({ before, after }) => startsOf(before) === 0 && startsOf(after) > 0);
-  const last = passages.findLast(({ before, after }) => stateOf(before) !== stateOf(after) && isOver(stateOf(after)));
+  const countConfirmations = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
+  const getStepState = ({ nodes }: RunState) => nodes[index]?.state;
+  const first = passages.find(({ before, after }) => countConfirmations(before) === 0 && countConfirmations(after) > 0);
+  const last = passages.findLast(
+    ({ before, after }) => getStepState(before) !== getStepState(after) && isOver(getStepState(after)),
+  );
   return { startedAt: first?.at ?? null, endedAt: last?.at ?? null };
 }
 
 /** Returns null if the event is already covered by the command records or reflects no decision. */
 function describeIncident({ event, before, after }: Passage): string | null {
-  const name = turnOf(before)?.node.name ?? 'the run';
+  const name = getCurrentStep(before)?.node.name ?? 'the run';
   switch (event.type) {
     case 'prepared':
       return event.problems.length > 0 ? `not prepared: ${event.problems.join('; ')}` : null;
@@ -158,14 +160,14 @@ function describeIncident({ event, before, after }: Passage): string | null {
 
 function overridesIn({ event, before }: Passage): readonly string[] {
   if (event.type !== 'chosen' || event.choice !== 'override') return [];
-  const name = turnOf(before)?.node.name;
+  const name = getCurrentStep(before)?.node.name;
   if (before.phase === 'failed') return [`the failed drain: ${before.failedDrain?.reason}`];
   return before.storage?.awaited.map(({ message }) => `the wait before ${name}: ${message}`) ?? [];
 }
 
 /** Reconstructs what was done, when, and with what result, from the journal alone. */
-export function historyOf(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
-  const passages = passagesOf(plan, entries);
+export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
+  const passages = replayJournal(plan, entries);
   return {
     commands: passages.reduce<readonly CommandRecord[]>(withPassage, []),
     turns: plan.nodes.map((_, index) => turnRecord(passages, index)),

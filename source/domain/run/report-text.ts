@@ -1,9 +1,9 @@
 import { durationText } from '../duration.ts';
 import { quoteForShell } from '../shell-quote.ts';
 import { partNames } from '../upgrade-k8s/images.ts';
-import { counted, listed, outOf } from '../words.ts';
+import { counted, formatCountOfTotal, listed } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
-import { actions, unitOf } from './kinds.ts';
+import { actions, getRunUnit } from './kinds.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 
 /** The report includes untrusted content, which must never become markup, a link or a line of its own. */
@@ -67,7 +67,7 @@ function section(title: string, lines: readonly string[]): readonly string[] {
 function head(report: RunReport): readonly string[] {
   const { outcome, cluster, task, title, nodes, snapshot } = report;
   const done = nodes.filter(({ state }) => state === 'done').length;
-  const unit = unitOf(nodes);
+  const unit = getRunUnit(nodes);
   const hasSkipped = outcome === 'complete' && done < nodes.length;
   const ending = hasSkipped ? `ended, ${nodes.length - done} skipped` : titles[outcome];
   const taken = snapshot && `${code(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${code(snapshot.sha256)}`;
@@ -75,7 +75,7 @@ function head(report: RunReport): readonly string[] {
     `# ${text(title)}, ${ending}`,
     '',
     ...bullets([
-      `Outcome: ${ending}, ${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : actions[task].participle} and verified`,
+      `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : actions[task].participle} and verified`,
       `Cluster: ${text(cluster.name)}, id ${code(cluster.id)}`,
       `Started: ${time(report.startedAt)}`,
       `Ended: ${time(report.endedAt)}, after ${durationText(report.seconds * 1000)}`,
@@ -86,8 +86,8 @@ function head(report: RunReport): readonly string[] {
 }
 
 /** The step is named as well if a node has several steps or the steps differ. */
-const nameOf = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
-  text(part || unitOf(nodes) === 'step' ? `${name}, ${part ? partNames[part] : actions[task].noun}` : name);
+const formatStepName = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
+  text(part || getRunUnit(nodes) === 'step' ? `${name}, ${part ? partNames[part] : actions[task].noun}` : name);
 
 const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
@@ -104,7 +104,7 @@ function table(nodes: readonly ReportNode[]): readonly string[] {
     const took = node.seconds === null ? '–' : durationText(node.seconds * 1000);
     const condition = conditionLabel(node.condition);
     return tableRow([
-      nameOf(node, nodes),
+      formatStepName(node, nodes),
       text(node.address),
       ...(hasVersions ? [text(node.versionBefore), text(node.versionAfter ?? 'unknown')] : []),
       took,
@@ -116,7 +116,7 @@ function table(nodes: readonly ReportNode[]): readonly string[] {
   const unreached = nodes.filter(isUnreached);
   if (unreached.length <= maxUnreachedRows) return [...heading, ...nodes.map(row)];
   const rows = nodes.filter((node) => !isUnreached(node)).map(row);
-  const unit = unitOf(nodes);
+  const unit = getRunUnit(nodes);
   const names = listed([...new Set(unreached.map(({ name }) => text(name)))]);
   return [
     ...(rows.length > 0 ? [...heading, ...rows, ''] : []),
@@ -169,7 +169,7 @@ function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): r
   ];
   return [
     '',
-    `### ${nameOf(node, nodes)}`,
+    `### ${formatStepName(node, nodes)}`,
     '',
     ...bullets([
       ...(node.part ? [] : [`${versionsText(node)}; after it: ${text(node.versionAfter ?? 'unknown')}`]),

@@ -2,8 +2,8 @@ import { talosTuiLine } from '../command-line.ts';
 import { commandsFor } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
 import { taskTitle } from './kinds.ts';
-import { leftRunningOf } from './left-running.ts';
-import { type CommandRecord, historyOf, type TimedEvent, type TurnRecord } from './report-history.ts';
+import { describeRunLeftovers } from './left-running.ts';
+import { buildRunHistory, type CommandRecord, type TimedEvent, type TurnRecord } from './report-history.ts';
 import { isComplete, taskAt, upgradeIn } from './turn.ts';
 import type { Action, Condition, Installed, NodeState, RunNode, RunSnapshot, RunState } from './types.ts';
 
@@ -40,7 +40,7 @@ function hasNewImage({ condition, seen, installed }: NodeState, node: RunNode): 
  * Patches the document that has the old image, because Talos refuses a configuration that sets it in two documents.
  * JSON strings are valid YAML, so an image name can never become a key.
  */
-function patchOf(image: string, { document, diskSelector }: InstallImage): string {
+function buildInstallImagePatch(image: string, { document, diskSelector }: InstallImage): string {
   const value = JSON.stringify(image);
   if (document === '.machine.install') return `machine:\n  install:\n    image: ${value}\n`;
   const patch = `apiVersion: v1alpha1\nkind: ${document}\ninstaller:\n  image: ${value}\n`;
@@ -56,7 +56,7 @@ function staleImage({ name, address, command }: RunNode, planned: string, named:
     address,
     image: named.image,
     planned,
-    patch: patchOf(planned, named),
+    patch: buildInstallImagePatch(planned, named),
     patchFile,
     command: [
       command.program,
@@ -195,7 +195,7 @@ const iso = (at: number): string => new Date(at).toISOString();
 const isoOrNull = (at: number | null): string | null => (at === null ? null : iso(at));
 const seconds = (from: number, to: number): number => Math.max(0, Math.round((to - from) / 1000));
 
-function endOf({ end, neverStarted }: CommandRecord): Pick<ReportCommand, 'end' | 'exitCode'> {
+function getCommandEnd({ end, neverStarted }: CommandRecord): Pick<ReportCommand, 'end' | 'exitCode'> {
   if (neverStarted !== null) return { end: 'never started', exitCode: null };
   if (end === null) return { end: 'not ended', exitCode: null };
   return end.kind === 'code' ? { end: 'exit code', exitCode: end.code } : { end: 'not known', exitCode: null };
@@ -212,7 +212,7 @@ function reportCommand(record: CommandRecord): ReportCommand {
     warnings,
     startedAt: isoOrNull(record.startedAt),
     endedAt: isoOrNull(record.endedAt),
-    ...endOf(record),
+    ...getCommandEnd(record),
     installed,
   };
 }
@@ -251,7 +251,7 @@ function reportNode(
 }
 
 /** Says what to run next if this run was only one step of a longer upgrade path. */
-export function nextOf(state: RunState): string | null {
+export function describeNextUpgradeStep(state: RunState): string | null {
   const { plan } = state;
   const path = upgradeIn(plan.task)?.way;
   if (path) {
@@ -275,7 +275,7 @@ export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' |
 }
 
 /** Only touched nodes get manual steps. For others they would be harmful, e.g. removing a live node's etcd member. */
-function afterwardsOf(state: RunState): readonly string[] {
+function listFollowUpSteps(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   // The manifests need updating only once all nodes have the new Kubernetes version.
   if (upgradeIn(plan.task) && !isComplete(state)) return [];
@@ -287,10 +287,10 @@ function afterwardsOf(state: RunState): readonly string[] {
   return plan.afterwards.flatMap(({ address, words }) => (isLeft(address) ? [words] : []));
 }
 
-export function reportOf(input: ReportInput): RunReport {
+export function buildRunReport(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
   const { plan, finalProblems: problems = [] } = state;
-  const { commands, turns, incidents, overrides } = historyOf(plan, entries);
+  const { commands, turns, incidents, overrides } = buildRunHistory(plan, entries);
   return {
     version: 1,
     outcome:
@@ -316,8 +316,8 @@ export function reportOf(input: ReportInput): RunReport {
     }),
     overrides: [...plan.overridden, ...overrides],
     incidents: incidents.map(({ at, words }) => ({ at: iso(at), words })),
-    left: [...leftRunningOf(state), ...alsoLeft, ...afterwardsOf(state), ...describeDowngradeOption(state)],
+    left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],
     installImages: staleImages(state, installImages),
-    next: nextOf(state),
+    next: describeNextUpgradeStep(state),
   };
 }

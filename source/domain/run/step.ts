@@ -2,14 +2,14 @@ import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { hasRebooted, isCodeZero, isLeftCordoned, waiting } from './health.ts';
 import type { Turn } from './kinds/kind.ts';
 import { kinds } from './kinds.ts';
-import { fail, proceed, stay, toNext, turnOf, upgradeIn, withOwn } from './turn.ts';
+import { fail, getCurrentStep, proceed, stay, toNext, upgradeIn, withOwn } from './turn.ts';
 import type {
   Advance,
   Condition,
-  EventOf,
   NodeState,
   Observation,
   RunEffect,
+  RunEventOfType,
   RunState,
   Step,
   StepVerdict,
@@ -20,14 +20,14 @@ interface Current extends Turn {
   readonly step: Step;
 }
 
-export type StepEvent = EventOf<
+export type StepEvent = RunEventOfType<
   'started' | 'not started' | 'step ended' | 'sequence done' | 'observed' | 'time is up' | 'cordon failed'
 >;
 
 /** Late events and events of other steps are ignored. */
 export function advanceStep(state: RunState, event: StepEvent): Advance {
   const { step, phase } = state;
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   const counts = phase === 'working' || phase === 'failed';
   if (!counts || !turn || step?.ticket !== event.ticket || turn.node.address !== event.address) return stay(state);
   const current = { ...turn, step };
@@ -53,7 +53,7 @@ export function advanceStep(state: RunState, event: StepEvent): Advance {
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
 function notStarted(
   state: RunState,
-  { reason, isDrainFailed }: EventOf<'not started'>,
+  { reason, isDrainFailed }: RunEventOfType<'not started'>,
   { task, node, own, step }: Current,
 ): Advance {
   if (step.isStarted || step.end !== null) return stay(state);
@@ -71,7 +71,7 @@ function notStarted(
 /** The verdict needs a new observation, because earlier data may predate the node's last change. */
 function ended(
   state: RunState,
-  { end, installed, isLostInDrain }: EventOf<'step ended'>,
+  { end, installed, isLostInDrain }: RunEventOfType<'step ended'>,
   { node, own, step }: Current,
 ): Advance {
   if (step.end !== null) return stay(state);
@@ -150,7 +150,7 @@ function withTrialFailureReasons({ own, step }: Current, { configuration, lacks,
 
 /** The node is assessed on what has been observed so far. */
 export function stopWaiting(state: RunState): Advance {
-  const [turn, { step }] = [turnOf(state), state];
+  const [turn, { step }] = [getCurrentStep(state), state];
   return turn && step ? timeIsUp(state, { ...turn, step }) : stay(state);
 }
 

@@ -16,7 +16,7 @@ import { emptyStorageState } from '../storage/systems/system.ts';
 import type { Damage, StorageReading, StorageState } from '../storage/types.ts';
 import { mapped } from './cordons.ts';
 import { staysAway } from './kinds.ts';
-import { isAwaitingStorage, isStorageWatched, taskAt, turnOf } from './turn.ts';
+import { getCurrentStep, isAwaitingStorage, isStorageWatched, taskAt } from './turn.ts';
 import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
@@ -110,7 +110,7 @@ export function onlyCopiesOn(result: StorageReadResult): readonly string[] {
   return [...new Set(subjects.map(({ subject }) => subject))];
 }
 
-const confirmedCopies = (run: RunState): readonly string[] => turnOf(run)?.own.before?.onlyCopies ?? [];
+const confirmedCopies = (run: RunState): readonly string[] => getCurrentStep(run)?.own.before?.onlyCopies ?? [];
 
 /** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
 export function findLastCopyBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
@@ -212,7 +212,7 @@ export const awaitedNow = (run: RunState): readonly StorageBlocker[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
 /** Many volumes may share one remedy. */
-export const remediesOf = (obstacles: readonly StorageBlocker[]): readonly string[] => [
+export const listDistinctRemedies = (obstacles: readonly StorageBlocker[]): readonly string[] => [
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];
 

@@ -1,6 +1,6 @@
 import { trialWith } from '../apply/change.ts';
 import { isCodeZero } from './health.ts';
-import { turnOf, upgradeIn } from './turn.ts';
+import { getCurrentStep, upgradeIn } from './turn.ts';
 import type { Action, Condition, Observation, Replacement, RunState } from './types.ts';
 
 /** In these conditions, nothing reverts on its own any more. */
@@ -18,15 +18,15 @@ function mayBeOn({ step, nodes, at }: RunState): boolean {
  * Returns the latest time at which the trial reverts, in ms, or null if no trial is active.
  * @param appliedAt - when talosctl applied the configuration or was found to be gone, in ms, or null if unknown
  */
-export function trialEndOf(state: RunState, appliedAt: number | null): number | null {
-  const { task, own } = turnOf(state) ?? {};
+export function getTrialDeadline(state: RunState, appliedAt: number | null): number | null {
+  const { task, own } = getCurrentStep(state) ?? {};
   const isTrial = own?.before?.configuration?.method === 'trial';
   if (task?.kind !== 'apply' || appliedAt === null || !isTrial || state.step?.action !== 'apply') return null;
   return mayBeOn(state) ? appliedAt + trialWith(task.trial, own.before.configuration.pods) * 1000 : null;
 }
 
 export function describeTrialCountdown(state: RunState, left: number): string {
-  const { node, own, task } = turnOf(state) ?? {};
+  const { node, own, task } = getCurrentStep(state) ?? {};
   const name = node?.name ?? 'the node';
   const seconds = Math.max(0, Math.ceil(left / 1000));
   if (seconds === 0) return `The trial on ${name} is over: its previous configuration comes back.`;

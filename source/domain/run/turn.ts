@@ -4,7 +4,7 @@ import { actions, staysAway } from './kinds.ts';
 import type { Advance, Condition, NodeState, RunEffect, RunPlan, RunState, RunTask, StorageWait } from './types.ts';
 
 /** Returns null once all steps are over. */
-export function turnOf({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {
+export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {
   const [node, own] = [plan.nodes[at], nodes[at]];
   return node && own ? { task: taskAt(plan, at), node, own } : null;
 }
@@ -69,7 +69,7 @@ export function withOwn(state: RunState, patch: Partial<NodeState>): RunState {
  * @param isWaitOver - true if the storage wait has just ended; after a pause or a restart, the wait is repeated
  */
 export function proceed(state: RunState, isWaitOver = false): Advance {
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (!turn) return end(state, 'complete', []);
   const ticket = state.ticket + 1;
   const next = { ...withStorage(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
@@ -88,13 +88,13 @@ export function proceed(state: RunState, isWaitOver = false): Advance {
 
 /** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
 export function halt(state: RunState, reasons: readonly string[], disturbances = reasons): Advance {
-  const hasFailed = turnOf(state)?.own.state === 'failed';
+  const hasFailed = getCurrentStep(state)?.own.state === 'failed';
   return stay({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */
 export function watchAgain(state: RunState, reasons: readonly string[] = []): Advance {
-  const [turn, { step }] = [turnOf(state), state];
+  const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step) return stay(state);
   return {
     state: {
@@ -119,7 +119,7 @@ export function fail(state: RunState, reasons: readonly string[] = disturbancesO
 
 /** A paused run stays paused. */
 export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
-  const wasTouched = (turnOf(state)?.own.starts ?? 0) > 0;
+  const wasTouched = (getCurrentStep(state)?.own.starts ?? 0) > 0;
   const next: RunState = {
     ...withStorage(withOwn(state, patch), { overridden: [] }),
     at: state.at + 1,
@@ -129,7 +129,7 @@ export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
     pauseWanted: null,
     ...(state.failedDrain && { failedDrain: undefined }),
   };
-  if (!turnOf(next)) {
+  if (!getCurrentStep(next)) {
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
     return isCheckDue ? proceed({ ...next, at: state.at, finalProblems: [] }) : end(next, 'complete', []);
   }

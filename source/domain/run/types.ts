@@ -2,14 +2,14 @@ import type { Method } from '../apply/change.ts';
 import type { ChangedPods } from '../apply/derived.ts';
 import type { Role } from '../node.ts';
 import type { Afterwards, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
-import type { CheckId, Choices, OverrideOf, PlannedCommand, TalosStep } from '../preflight/plan.ts';
+import type { BlockerOverride, CheckId, Choices, PlannedCommand, TalosStep } from '../preflight/plan.ts';
 import type { StorageBlocker, Tolerated } from '../storage/obstacles.ts';
 
 /** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
 
 /** This can be an override from an upgrade plan or a power plan. */
-export type RunOverride = OverrideOf<CheckId | PowerCheckId, string | null>;
+export type RunOverride = BlockerOverride<CheckId | PowerCheckId, string | null>;
 
 /** This says what a step does to its node. */
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
@@ -470,7 +470,7 @@ export type RunEvent =
   /** A new talos-tui process has resumed the run. */
   | { readonly type: 'resumed' };
 
-export type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { readonly type: Type }>;
+export type RunEventOfType<Type extends RunEvent['type']> = Extract<RunEvent, { readonly type: Type }>;
 
 /** This effect concerns the step with this ticket. */
 interface StepEffect {

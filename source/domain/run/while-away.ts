@@ -1,15 +1,15 @@
-import { conditionOf } from './condition-words.ts';
+import { describeStepCondition } from './condition-words.ts';
 import { hasRebooted } from './health.ts';
 import type { Turn } from './kinds/kind.ts';
 import { actions } from './kinds.ts';
-import { isInFinalCheck, turnOf } from './turn.ts';
+import { getCurrentStep, isInFinalCheck } from './turn.ts';
 import type { NodeState, RunNode, RunState, Step } from './types.ts';
 
 /**
  * Describes what happened while nobody was watching, oldest first. `before` is the state in the journal, and `now` is
  * the state after the step was settled and the node checked.
  */
-export function sinceOf(before: RunState, now: RunState): readonly string[] {
+export function describeChangesWhileAway(before: RunState, now: RunState): readonly string[] {
   if (before.phase === 'ended') return [];
   const [node, then, own] = [before.plan.nodes[before.at], before.nodes[before.at], now.nodes[before.at]];
   const ofNode = node && then && own && before.step ? describeNodeChange(node, then, own, now) : [];
@@ -46,7 +46,7 @@ function describeNodeChange(node: RunNode, then: NodeState, own: NodeState, now:
   const { name } = node;
   const { seen } = own;
   if (own.state === 'failed' && then.state !== 'failed') {
-    return [`${name}: ${conditionOf(now, now.at).heading}`];
+    return [`${name}: ${describeStepCondition(now, now.at).heading}`];
   }
   const isDone = own.state === 'done' ? [`${name} is done and verified`] : [];
   // The node's row already shows that it is not responding, for as long as that is true.
@@ -73,7 +73,7 @@ function describeHowRunContinues(before: RunState, now: RunState): readonly stri
       if (isInFinalCheck(now)) return ['every step is over: the cluster is checked once more'];
       return [`nothing was started: the wait before ${name} starts again`];
     case 'paused':
-      return [`nothing was started: still paused${reasonsOf(now)}`];
+      return [`nothing was started: still paused${formatReasonsSuffix(now)}`];
     case 'failed':
       return before.phase === 'failed' ? [`nothing was started: choose what to do with ${name}`] : [];
     default:
@@ -81,7 +81,7 @@ function describeHowRunContinues(before: RunState, now: RunState): readonly stri
   }
 }
 
-const reasonsOf = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
+const formatReasonsSuffix = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
 
 /** The run is waiting for the user to answer this question. */
 interface PendingQuestion {
@@ -110,7 +110,7 @@ function describePendingQuestion(state: RunState, { task, node: { name } }: Turn
 
 /** Returns null if the run continues on its own, has ended, or was paused by the user. */
 export function getPendingQuestion(state: RunState): PendingQuestion | null {
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   const text = turn && describePendingQuestion(state, turn);
   return text === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, words: text };
 }

@@ -1,16 +1,24 @@
 import { wipedText } from '../power/wiped.ts';
-import { listed, outOf } from '../words.ts';
+import { formatCountOfTotal, listed } from '../words.ts';
 import { getConfirmationWord, rowAfter } from './choices.ts';
-import { conditionLabel, conditionOf } from './condition-words.ts';
+import { conditionLabel, describeStepCondition } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
 import { rollbackResult, wentForward } from './kinds/power.ts';
-import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';
-import { hasSucceeded, isAwaitingStorage, isComplete, isInFinalCheck, taskAt, turnOf, upgradeIn } from './turn.ts';
+import { actions, getRunUnit, kinds, nounFor, participleFor, staysAway, stepName } from './kinds.ts';
+import {
+  getCurrentStep,
+  hasSucceeded,
+  isAwaitingStorage,
+  isComplete,
+  isInFinalCheck,
+  taskAt,
+  upgradeIn,
+} from './turn.ts';
 import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
 
 /** The screen and `--plain` share these texts about a run. */
 export { describeDrainDelay, describeRunChoice, lateEvictions } from './choice-words.ts';
-export { conditionOf } from './condition-words.ts';
+export { describeStepCondition } from './condition-words.ts';
 
 /** Returns e.g. "exited with code 143". */
 function describeTalosctlExit(end: StepEnd): string {
@@ -49,8 +57,8 @@ function formatRolledForwardNote({ plan, nodes }: RunState): string {
 function describeEndedRun(state: RunState): string {
   const { outcome, reasons, nodes, plan } = state;
   const done = nodes.filter((own) => own.state === 'done').length;
-  const unit = unitOf(plan.nodes);
-  const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
+  const unit = getRunUnit(plan.nodes);
+  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
   if (hasSucceeded(state)) return `complete: ${count}`;
   if (isComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
@@ -65,7 +73,7 @@ function describeStepFailure({ task, own }: Turn, { plan }: RunState): string {
 
 /** Describes the state of the run in one line, naming the node if that is not obvious. */
 export function describeRunPhase(state: RunState): string {
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return describeEndedRun(state);
   switch (state.phase) {
     case 'preparing':
@@ -106,7 +114,7 @@ function typeNameHint({ role, confirmation }: RunNode): string {
 
 /** Returns null if nothing needs to be confirmed. */
 export function getRunConfirmationText(state: RunState): RunConfirmationText | null {
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (state.phase !== 'confirming' || !turn) return null;
   const { node, task } = turn;
   const word = getConfirmationWord(node, state.plan);
@@ -168,7 +176,7 @@ function describeDoneStep(
 export function describeRunNode(state: RunState, index: number, isBrief = false): string {
   const text = describeStepStatus(state, index, isBrief);
   const { plan } = state;
-  return unitOf(plan.nodes) === 'step' ? `${stepName(taskAt(plan, index), plan)}: ${text}` : text;
+  return getRunUnit(plan.nodes) === 'step' ? `${stepName(taskAt(plan, index), plan)}: ${text}` : text;
 }
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
@@ -180,5 +188,7 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${conditionLabel(own.condition)}`;
   if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
   if (own.starts === 0) return isOver || own.state === 'failed' ? `not ${participleFor(task.kind, plan)}` : 'waiting';
-  return isBrief && index === at && !isOver ? conditionLabel(own.condition) : conditionOf(state, index).heading;
+  return isBrief && index === at && !isOver
+    ? conditionLabel(own.condition)
+    : describeStepCondition(state, index).heading;
 }

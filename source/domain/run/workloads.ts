@@ -1,4 +1,4 @@
-import { formatServiceState, isDown, lastEventOf } from '../health.ts';
+import { formatLastEvent, formatServiceState, isDown } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord, Service } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
@@ -55,7 +55,7 @@ function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
       kind: 'service',
       id: service.id,
       name: service.id,
-      problem: isDown(service) ? `${formatServiceState(service)}: ${lastEventOf(service)}` : null,
+      problem: isDown(service) ? `${formatServiceState(service)}: ${formatLastEvent(service)}` : null,
       restarts: 0,
       ...(service.state === 'Failed' && { failure: 'given up' }),
     }));
@@ -83,7 +83,7 @@ interface WorkloadSources {
   readonly server: ApiServerState | null;
 }
 
-export function workloadReadingOf({
+export function buildWorkloadReading({
   record,
   kubernetesName,
   pods,
@@ -112,12 +112,12 @@ export function workloadReadingOf({
 
 type Identity = Pick<Workload, 'kind' | 'id'>;
 
-const keyOf = ({ kind, id }: Identity): string => `${kind} ${id}`;
+const getWorkloadKey = ({ kind, id }: Identity): string => `${kind} ${id}`;
 
 /** Talos and Kubernetes both report a static pod. If they disagree, the worse report counts. */
 function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
   const worstLast = workloads.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
-  return new Map(worstLast.map((one) => [keyOf(one), one]));
+  return new Map(worstLast.map((one) => [getWorkloadKey(one), one]));
 }
 
 /**
@@ -126,7 +126,7 @@ function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
  */
 export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads): NotedWorkloads {
   const now = byKey(reading.workloads);
-  const expected = new Map<string, Identity>(earlier?.ready.map((one) => [keyOf(one), one]));
+  const expected = new Map<string, Identity>(earlier?.ready.map((one) => [getWorkloadKey(one), one]));
   for (const [key, one] of now) if (one.problem === null) expected.set(key, one);
   return {
     kubernetesName: reading.kubernetesName,
@@ -173,7 +173,7 @@ function notReady({ kind, name, problem, failure, restarts }: Workload, restarts
 }
 
 /** `isReconfigured` means that a new configuration may have renamed the node or removed static pods and services. */
-export function regressionsOf(
+export function findWorkloadRegressions(
   noted: NotedWorkloads,
   reading: WorkloadReading,
   isReconfigured: boolean,
@@ -186,7 +186,7 @@ export function regressionsOf(
   const now = byKey(reading.workloads);
   const all = noted.ready.flatMap((before): readonly Regression[] => {
     const { kind, id } = before;
-    const [one, unread] = [now.get(keyOf(before)), reading.unread[kind]];
+    const [one, unread] = [now.get(getWorkloadKey(before)), reading.unread[kind]];
     if (!one && unread !== undefined) {
       return [{ text: `its ${kind}s cannot be read: ${unread}`, isFinal: false, isUnknown: true }];
     }
@@ -232,12 +232,12 @@ export function judgeWorkloads(
   const isRunning = node.stage === 'running';
   const runningSince = isRunning ? (timer.runningSince ?? at) : null;
   const now = byKey(reading.workloads);
-  const expected = noted.ready.flatMap((one) => now.get(keyOf(one)) ?? []);
+  const expected = noted.ready.flatMap((one) => now.get(getWorkloadKey(one)) ?? []);
   const restarted = expected
     .filter((one) => one.problem === null)
-    .filter((one) => one.restarts !== (timer.steady?.restarts.get(keyOf(one)) ?? one.restarts))
+    .filter((one) => one.restarts !== (timer.steady?.restarts.get(getWorkloadKey(one)) ?? one.restarts))
     .map(({ kind, name }) => ({ text: `${titles[kind]} ${name} has restarted again`, isFinal: false }));
-  const regressions = [...regressionsOf(noted, reading, isReconfigured), ...restarted];
+  const regressions = [...findWorkloadRegressions(noted, reading, isReconfigured), ...restarted];
   // Until its kubelet reports, Kubernetes still lists the pods as they were before the reboot.
   if (regressions.length > 0 || runningSince === null || node.kubernetesReady === false) {
     const isLate = runningSince !== null && at - runningSince >= workloadStartMs;
@@ -250,7 +250,7 @@ export function judgeWorkloads(
   }
   const steady = timer.steady ?? {
     since: at,
-    restarts: new Map(expected.map((one) => [keyOf(one), one.restarts])),
+    restarts: new Map(expected.map((one) => [getWorkloadKey(one), one.restarts])),
   };
   const isSteady = noted.ready.length === 0 || at - steady.since >= steadyMs;
   const problems = isSteady ? [] : [`its pods and services must stay ready for ${steadyMs / 1000} s`];

@@ -131,7 +131,7 @@ export interface PeerGroup extends ConnectionGroup {
   readonly ports: readonly ServedPort[];
 }
 
-function groupOf(key: string, all: readonly Connection[]): ConnectionGroup {
+function buildConnectionGroup(key: string, all: readonly Connection[]): ConnectionGroup {
   const connections = all.filter((one) => !isListening(one));
   return {
     key,
@@ -141,17 +141,18 @@ function groupOf(key: string, all: readonly Connection[]): ConnectionGroup {
   };
 }
 
-const keyOf = ({ way: direction, protocol, port }: ServedPort): string => `${direction} ${protocol} ${port ?? '*'}`;
+const toServerPortKey = ({ way: direction, protocol, port }: ServedPort): string =>
+  `${direction} ${protocol} ${port ?? '*'}`;
 
 /** Ports that the machine listens on come before those it connects to, each in ascending order. */
 export function groupByPort(connections: readonly Connection[]): readonly PortGroup[] {
   const listened = listenedPorts(connections);
   const ports = new Map(connections.map((one) => [one, servedPort(one, listened)]));
-  const groups = Map.groupBy(ports, ([, served]) => keyOf(served));
+  const groups = Map.groupBy(ports, ([, served]) => toServerPortKey(served));
   return [...groups]
     .flatMap(([key, same]) => {
       const served = same[0]?.[1];
-      const group = groupOf(
+      const group = buildConnectionGroup(
         key,
         same.map(([one]) => one),
       );
@@ -166,8 +167,10 @@ export function groupByPeer(connections: readonly Connection[]): readonly PeerGr
   const others = connections.filter((one) => !isListening(one));
   return [...Map.groupBy(others, ({ remote }) => remote.address)]
     .map(([address, same]) => {
-      const ports = new Map(same.map((one) => servedPort(one, listened)).map((served) => [keyOf(served), served]));
-      return { ...groupOf(address, same), address, ports: [...ports.values()] };
+      const ports = new Map(
+        same.map((one) => servedPort(one, listened)).map((served) => [toServerPortKey(served), served]),
+      );
+      return { ...buildConnectionGroup(address, same), address, ports: [...ports.values()] };
     })
     .toSorted((a, b) => b.connections.length - a.connections.length || (a.address < b.address ? -1 : 1));
 }

@@ -1,4 +1,4 @@
-import { momentOf } from '../age.ts';
+import { parseTimestamp } from '../age.ts';
 import type { StaticPod } from './containers.ts';
 
 type Maybe<T> = T | null | undefined;
@@ -23,11 +23,13 @@ interface ContainerStatus {
   readonly lastState?: Maybe<ContainerState>;
 }
 
-export function processesOf(statuses: readonly ContainerStatus[]): Pick<StaticPod, 'running' | 'lastExit' | 'waiting'> {
+export function summarizeContainerStates(
+  statuses: readonly ContainerStatus[],
+): Pick<StaticPod, 'running' | 'lastExit' | 'waiting'> {
   const running = statuses.find(({ state }) => state?.running);
-  const since = momentOf(running?.state?.running?.startedAt);
+  const since = parseTimestamp(running?.state?.running?.startedAt);
   const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
-  const [from, to] = [momentOf(exit?.startedAt), momentOf(exit?.finishedAt)];
+  const [from, to] = [parseTimestamp(exit?.startedAt), parseTimestamp(exit?.finishedAt)];
   const ran = from !== null && to !== null && { ranMs: to - from };
   const unstarted = exit?.reason === 'StartError' && exit.message && { startError: exit.message };
   const waiting = statuses

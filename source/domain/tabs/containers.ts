@@ -124,24 +124,24 @@ export interface Image extends Omit<ImageName, 'name'> {
 
 export type ImageSort = 'size' | 'name';
 
-const rankOf = (name: string): number => (name.startsWith('sha256:') ? 2 : name.includes('@') ? 1 : 0);
+const rankImageName = (name: string): number => (name.startsWith('sha256:') ? 2 : name.includes('@') ? 1 : 0);
 
-export const nameOf = ({ names }: Image): string => names[0] ?? '';
+export const getImageName = ({ names }: Image): string => names[0] ?? '';
 
 /** Merges the rows of each image, and adds the containers that use it. */
-export function imagesOf(listed: readonly ImageName[], containers: readonly Container[]): readonly Image[] {
+export function groupImages(listed: readonly ImageName[], containers: readonly Container[]): readonly Image[] {
   const same = Map.groupBy(listed, ({ digest, name }) => digest || name);
   return [...same.values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
     const { name: _, ...rest } = first;
-    const names = group.map(({ name }) => name).toSorted((a, b) => rankOf(a) - rankOf(b));
+    const names = group.map(({ name }) => name).toSorted((a, b) => rankImageName(a) - rankImageName(b));
     const usedBy = containers.filter(({ image }) => names.includes(image)).map(({ name }) => name);
     return [{ ...rest, names, usedBy }];
   });
 }
 
-const byName = (a: Image, b: Image): number => (nameOf(a) < nameOf(b) ? -1 : 1);
+const byName = (a: Image, b: Image): number => (getImageName(a) < getImageName(b) ? -1 : 1);
 
 /** Sorts by name, or by size with the largest first. */
 export function sortImages(images: readonly Image[], sort: ImageSort): readonly Image[] {

@@ -12,7 +12,7 @@ export interface Diagnostic {
  * Follows `DocumentationURL` in pkg/machinery/resources/runtime/diagnostic.go. Returns null if the ID cannot be part of
  * a URL.
  */
-export const documentationOf = ({ id }: Diagnostic): string | null =>
+export const getDiagnosticDocsUrl = ({ id }: Diagnostic): string | null =>
   /^[\w.-]+$/.test(id) ? `https://talos.dev/diagnostic/${id}` : null;
 
 /** Above this share of used memory, the kernel will kill processes sooner or later. */

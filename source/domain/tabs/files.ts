@@ -59,14 +59,14 @@ export function pathFrom(folder: string, typed: string): string {
 export const pathIn = (folder: string, name: string): string => (folder === '/' ? `/${name}` : `${folder}/${name}`);
 
 /** Returns the parent directory and the base name, or null for `/`. */
-export function parentOf(path: string): { readonly folder: string; readonly name: string } | null {
+export function splitParentPath(path: string): { readonly folder: string; readonly name: string } | null {
   const at = path.lastIndexOf('/');
   const name = path.slice(at + 1);
   return name === '' ? null : { folder: path.slice(0, at) || '/', name };
 }
 
 /** Finds the deepest mount point that contains the path. If several mounts share it, the last one wins. */
-export function mountOf(path: string, mounts: readonly Mount[]): Mount | null {
+export function findMountForPath(path: string, mounts: readonly Mount[]): Mount | null {
   const isAbove = ({ place }: Mount): boolean => place === '/' || path === place || path.startsWith(`${place}/`);
   return mounts
     .filter(isAbove)
@@ -97,7 +97,7 @@ export interface FolderUsage {
 }
 
 /** @param usageRoot - the directory whose usage was read */
-export function usageOf(usage: Usage, measured: string, path: string): FolderUsage {
+export function extractFolderUsage(usage: Usage, measured: string, path: string): FolderUsage {
   const relative = getRelativePath(measured, path);
   const before = relative === '.' ? '' : `${relative}/`;
   const inside = usage.folders.flatMap(({ name, bytes }) => {

@@ -181,16 +181,16 @@ export interface DeviceRate {
 
 const grown = (now: number, before: number): number | null => (now < before ? null : now - before);
 
-export const errorsOf = ({ received, sent }: DeviceCounters): number => received.errors + sent.errors;
-export const dropsOf = ({ received, sent }: DeviceCounters): number => received.drops + sent.drops;
+export const countDeviceErrors = ({ received, sent }: DeviceCounters): number => received.errors + sent.errors;
+export const countDeviceDrops = ({ received, sent }: DeviceCounters): number => received.drops + sent.drops;
 
-function rateOf(now: DeviceCounters, before: DeviceCounters, seconds: number): DeviceRate {
+function computeDeviceRate(now: DeviceCounters, before: DeviceCounters, seconds: number): DeviceRate {
   const perSecond = (bytes: number | null): number | null => (bytes === null ? null : bytes / seconds);
   return {
     received: perSecond(grown(now.received.bytes, before.received.bytes)),
     sent: perSecond(grown(now.sent.bytes, before.sent.bytes)),
-    newErrors: grown(errorsOf(now), errorsOf(before)),
-    newDrops: grown(dropsOf(now), dropsOf(before)),
+    newErrors: grown(countDeviceErrors(now), countDeviceErrors(before)),
+    newDrops: grown(countDeviceDrops(now), countDeviceDrops(before)),
   };
 }
 
@@ -202,7 +202,7 @@ export function deviceRates(now: CountersAt, before: CountersAt | null): Readonl
   return new Map(
     now.value.flatMap((one) => {
       const first = earlier.get(one.device);
-      return first ? [[one.device, rateOf(one, first, seconds)] as const] : [];
+      return first ? [[one.device, computeDeviceRate(one, first, seconds)] as const] : [];
     }),
   );
 }

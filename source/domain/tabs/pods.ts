@@ -34,7 +34,7 @@ export interface PodUse {
 
 export type PodSort = 'name' | 'cpu' | 'memory' | 'restarts';
 
-const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+const sumValues = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 /**
  * Maps each pod ID to its usage. Talos reports zero for a pod's own row, so its containers are added up.
@@ -49,9 +49,9 @@ export function podUses(
     const known = own.flatMap((one) => shares.get(one.id) ?? []);
     const use: PodUse = {
       id,
-      memoryBytes: sumOf(own.map(({ memoryBytes }) => memoryBytes)),
-      cpuSeconds: sumOf(own.map(({ cpuSeconds }) => cpuSeconds)),
-      cpuPercent: known.length === 0 ? null : sumOf(known),
+      memoryBytes: sumValues(own.map(({ memoryBytes }) => memoryBytes)),
+      cpuSeconds: sumValues(own.map(({ cpuSeconds }) => cpuSeconds)),
+      cpuPercent: known.length === 0 ? null : sumValues(known),
     };
     return [id, use] as const;
   });
@@ -63,12 +63,12 @@ export const byLoad = (a: PodUse | undefined, b: PodUse | undefined): number =>
   (b?.cpuPercent ?? -1) - (a?.cpuPercent ?? -1) || (b?.memoryBytes ?? -1) - (a?.memoryBytes ?? -1);
 
 /** The total has a limit only if every container has one. */
-export function totalOf(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
+export function sumContainerReports(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
   const limit = (limits: readonly (number | null)[]): number | null =>
-    limits.length === 0 || limits.includes(null) ? null : sumOf(limits.map(Number));
+    limits.length === 0 || limits.includes(null) ? null : sumValues(limits.map(Number));
   const ends = containers.flatMap(({ lastEnd }) => lastEnd ?? []);
   return {
-    restarts: sumOf(containers.map(({ restarts }) => restarts)),
+    restarts: sumValues(containers.map(({ restarts }) => restarts)),
     waiting: containers.find(({ waiting }) => waiting !== null)?.waiting ?? null,
     lastEnd: ends.find((end) => end === 'OOMKilled') ?? ends[0] ?? null,
     memoryLimitBytes: limit(containers.map(({ memoryLimitBytes }) => memoryLimitBytes)),
@@ -85,13 +85,13 @@ export interface NodePod {
   readonly report: PodReport | undefined;
 }
 
-const restartsOf = ({ report }: NodePod): number => totalOf(report?.containers ?? []).restarts;
+const countPodRestarts = ({ report }: NodePod): number => sumContainerReports(report?.containers ?? []).restarts;
 
 const orders: Readonly<Record<PodSort, (a: NodePod, b: NodePod) => number>> = {
   name: () => 0,
   cpu: (a, b) => byLoad(a.use, b.use),
   memory: (a, b) => (b.use?.memoryBytes ?? -1) - (a.use?.memoryBytes ?? -1),
-  restarts: (a, b) => restartsOf(b) - restartsOf(a),
+  restarts: (a, b) => countPodRestarts(b) - countPodRestarts(a),
 };
 
 /** Pending pods that only Kubernetes knows about come before the pods that Talos lists. */
@@ -103,12 +103,12 @@ export function nodePods(
 ): readonly NodePod[] {
   const listed = Map.groupBy(containers, ({ id }) => containerParts(id).pod);
   const reported = new Map(reports.map((report) => [report.id, report]));
-  const podOf = (id: string): NodePod => ({
+  const toNodePod = (id: string): NodePod => ({
     id,
     rows: listed.get(id) ?? [],
     use: uses.get(id),
     report: reported.get(id),
   });
   const pending = reports.filter(({ id, phase }) => phase === 'Pending' && !listed.has(id));
-  return [...pending.map(({ id }) => podOf(id)), ...[...listed.keys()].sort().map(podOf).sort(orders[sort])];
+  return [...pending.map(({ id }) => toNodePod(id)), ...[...listed.keys()].sort().map(toNodePod).sort(orders[sort])];
 }

@@ -80,11 +80,11 @@ export interface Placed {
  */
 export function processTree(sorted: readonly Process[], { byPid }: Parents): readonly Placed[] {
   const known = new Set(sorted.map(({ pid }) => pid));
-  const parentOf = ({ pid }: Process): number | null => {
+  const getParentPid = ({ pid }: Process): number | null => {
     const parent = byPid[pid] ?? null;
     return parent !== null && parent !== pid && known.has(parent) ? parent : null;
   };
-  const children = Map.groupBy(sorted, parentOf);
+  const children = Map.groupBy(sorted, getParentPid);
   const placed: Placed[] = [];
   const seen = new Set<number>();
   const place = (roots: readonly Process[]): void => {

@@ -29,7 +29,7 @@ const done: Readonly<Record<string, string>> = {
 
 export const describeCompletedOperation = (deed: string): string => done[deed] ?? 'rebooted';
 
-function deedOf(absence: Absence): string {
+function getAbsenceOperation(absence: Absence): string {
   const { ours, boot } = absence;
   if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
   const logged = boot?.cause === 'requested' ? boot.detail : null;
@@ -58,7 +58,7 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
     return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootAdvice] };
   }
   const { from, ours } = absence;
-  const [deed, by] = [deedOf(absence), byWhom(absence)];
+  const [deed, by] = [getAbsenceOperation(absence), byWhom(absence)];
   const requested = ours.findLast((one) => one.kind === 'upgrade')?.version;
   const target = requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
@@ -168,7 +168,7 @@ function plannedAbsence(
   now: number,
   details: readonly string[],
 ): EntryDescription | null {
-  const [deed, by] = [deedOf(absence), byWhom(absence)];
+  const [deed, by] = [getAbsenceOperation(absence), byWhom(absence)];
   if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${describeCompletedOperation(deed)}${by}`, details);
   if (spell.until - spell.at > overdueMs) return null;
   const [kind, lasting] = deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
@@ -180,7 +180,7 @@ function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: Timel
   const planned = isPlanned(absence) ? plannedAbsence(absence, spell, now, details) : null;
   if (planned) return { ...times, ...planned };
   const silence = spell.parts.find(({ what }) => what === 'silent');
-  const after = isPlanned(absence) ? ` after its ${deedOf(absence)} began` : '';
+  const after = isPlanned(absence) ? ` after its ${getAbsenceOperation(absence)} began` : '';
   const again = spell.times > 1 && after === '' ? `, ${spell.times} times` : '';
   const what = silence ? 'not responding' : 'not back';
   const description: EntryDescription = {
@@ -219,7 +219,7 @@ export function absenceDraft(absence: Absence, context: TimelineContext): EntryD
 /** Merges the repeated stops of one machine into a single incident. */
 export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
-  const seriesOf = new Map(stops.map(({ key, series }) => [key, series]));
+  const seriesByKey = new Map(stops.map(({ key, series }) => [key, series]));
   const loops = joinSeries(
     stops.map((one) => ({
       ...one,
@@ -231,9 +231,9 @@ export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraf
     })),
   );
   return [
-    ...drafts.filter(({ key }) => !seriesOf.has(key)),
+    ...drafts.filter(({ key }) => !seriesByKey.has(key)),
     ...loops.map((one) => {
-      const series = seriesOf.get(one.key);
+      const series = seriesByKey.get(one.key);
       return series ? { ...one, series } : one;
     }),
   ];

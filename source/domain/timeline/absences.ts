@@ -2,7 +2,7 @@ import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, knownBoots } from './known-boots.ts';
-import { type MachineNotes, type NotedMachine, notesOf } from './notes.ts';
+import { filterNotesByKind, type MachineNotes, type NotedMachine } from './notes.ts';
 import { type JoinedSpell, joinSpells } from './spells.ts';
 
 /** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
@@ -27,7 +27,7 @@ export const takesDown = ({ restarts, kind }: PastChange): boolean =>
   restarts || kind === 'shutdown' || kind === 'reset';
 
 /** @param since - the time of the previous boot, by which older commands have already taken effect */
-function causesOf(
+function findCausingChanges(
   { boot, spell }: Pick<Absence, 'boot' | 'spell'>,
   changes: readonly PastChange[],
   since: number,
@@ -45,10 +45,13 @@ function causesOf(
 }
 
 /** Absences that ended with a boot come first. */
-export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }: TimelineContext): readonly Absence[] {
+export function findAbsences(
+  { machine, notes }: MachineNotes,
+  { spans, changes }: TimelineContext,
+): readonly Absence[] {
   const boots = knownBoots(notes);
   const own = changes.filter(({ node }) => node === machine.address);
-  const away = notesOf(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
+  const away = filterNotesByKind(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
   const times = boots.map(({ at }) => at);
   // Periods on opposite sides of a boot are separate absences, however close they are.
   const byBoot = Map.groupBy(away, ({ at, what }) =>
@@ -68,7 +71,7 @@ export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }:
     };
     const spell = [...left].find(endsWith) ?? null;
     if (spell) left.delete(spell);
-    const ours = causesOf({ boot, spell }, own, times[index - 1] ?? 0);
+    const ours = findCausingChanges({ boot, spell }, own, times[index - 1] ?? 0);
     absences.push({
       machine,
       boot,
@@ -81,7 +84,7 @@ export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }:
   }
   for (const spell of left) {
     const before = boots.findLast(({ at }) => at < spell.at);
-    const ours = causesOf({ boot: null, spell }, own, before?.at ?? 0);
+    const ours = findCausingChanges({ boot: null, spell }, own, before?.at ?? 0);
     absences.push({ machine, boot: null, spell, ours, from: before?.version ?? null, isFirst: false });
   }
   return absences;

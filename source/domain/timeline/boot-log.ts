@@ -33,7 +33,7 @@ function keptLine(text: string): KeptLine {
 /** A crash can leave half a line, to which Talos appends the first line of the next boot. */
 const firstLine = /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
 
-function linesOf(text: string): readonly KeptLine[] {
+function parseKernelLogLines(text: string): readonly KeptLine[] {
   // After a power loss, the file system may have filled the end of the file with zeros.
   const lines = text.replace(/\0+/g, '\n').replace(firstLine, '\n$&').split('\n');
   return lines.flatMap((line) => (line.trim() === '' ? [] : keptLine(line)));
@@ -54,7 +54,7 @@ const earliest = Date.UTC(2025, 0);
 const unitMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** Returns how far the first time sync moved the clock. Go prints a duration as "-491234h5m6.7s". */
-function jumpOf({ message }: KeptLine): number {
+function parseClockJumpMs({ message }: KeptLine): number {
   const [, sign, duration = ''] = /^adjusting time \(jump\) by (-?)([\d.hms]{1,40}) /.exec(message) ?? [];
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
   const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
@@ -65,11 +65,11 @@ function jumpOf({ message }: KeptLine): number {
 const minClockJumpMs = 120_000;
 
 /** Returns a function that gives the offset to add to a line's time if the machine booted with a wrong clock. */
-function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) => number {
+function createClockCorrection(lines: readonly KeptLine[]): (at: number, index: number) => number {
   const start = lines.find(({ at }) => at !== null)?.at ?? 0;
   const synced = lines.findIndex((line) => line.writer === 'talos' && /^adjusting time /.test(line.message));
   const sync = lines[synced];
-  const jump = sync ? jumpOf(sync) : 0;
+  const jump = sync ? parseClockJumpMs(sync) : 0;
   if (sync && Math.abs(jump) >= minClockJumpMs) {
     const isOld = (at: number): boolean => Math.abs(at - start) <= Math.abs(at - start - jump);
     // Depending on its version, Talos keeps the wrong clock for all later lines of this log.
@@ -82,9 +82,9 @@ function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) =
   return (_, index) => (index < set ? step : 0);
 }
 
-function bootLogOf(written: readonly KeptLine[], isCorrect: boolean): BootLog {
+function buildBootLog(written: readonly KeptLine[], isCorrect: boolean): BootLog {
   const hasStart = written[0] !== undefined && startsBoot(written[0], undefined);
-  const correction = hasStart && !isCorrect ? correctionOf(written) : () => 0;
+  const correction = hasStart && !isCorrect ? createClockCorrection(written) : () => 0;
   const lines = written.map((line, index) => {
     const at = line.at === null ? 0 : line.at + correction(line.at, index);
     return { ...line, at: at < earliest ? null : Math.round(at) };
@@ -99,7 +99,7 @@ const isSameStart = (a: number | null | undefined, b: number | null | undefined)
 /** Splits a saved kernel log into its boots, oldest first. The lines are not sanitised. */
 export function splitBoots(text: string): readonly BootLog[] {
   const groups: KeptLine[][] = [];
-  for (const line of linesOf(text)) {
+  for (const line of parseKernelLogLines(text)) {
     const group = groups.at(-1);
     if (group && !startsBoot(line, group.at(-1))) group.push(line);
     else groups.push([line]);
@@ -107,7 +107,7 @@ export function splitBoots(text: string): readonly BootLog[] {
   const boots: BootLog[] = [];
   for (const group of groups) {
     const before = boots.at(-1)?.startedAt;
-    const boot = bootLogOf(group, isSameStart(group[0]?.at, before));
+    const boot = buildBootLog(group, isSameStart(group[0]?.at, before));
     // If the controller that writes the file restarts, it writes the whole boot again.
     if (isSameStart(boot.startedAt, before)) boots.pop();
     boots.push(boot);

@@ -70,7 +70,7 @@ function findShutdownReason({ lines }: BootLog, nextStart: number | null): Reaso
   return request && request.cause !== 'upgrade' ? request : requested(name);
 }
 
-function versionOf({ lines }: BootLog): string | null {
+function findBootedTalosVersion({ lines }: BootLog): string | null {
   for (const { writer, message } of lines) {
     const match = writer === 'talos' ? /booting Talos (v\d[\w.+-]{1,40})/.exec(message) : null;
     if (match) return match[1] ?? null;
@@ -89,17 +89,17 @@ function hasInstalled({ lines }: BootLog): boolean {
 const traceLines = 80;
 
 /** A panic rarely reaches the disk, but the kernel bug that caused it may be the last entry that did. */
-function crashOf({ lines }: BootLog): string | null {
+function findKernelCrash({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
   const [bug] = kernelLines.slice(-traceLines).flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
   return bug ?? (kernelLines.some((one) => one.startsWith('Kernel panic')) ? 'kernel panic' : null);
 }
 
-function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
+function determineBootReason(before: BootLog | undefined, boot: BootLog): Reason {
   if (!before) return { cause: 'unknown', detail: 'the kernel log has no earlier boot' };
   const reason = findShutdownReason(before, boot.startedAt);
-  if (reason === null) return { cause: 'unexpected', detail: crashOf(before) };
-  const [from, to] = [versionOf(before), versionOf(boot)];
+  if (reason === null) return { cause: 'unexpected', detail: findKernelCrash(before) };
+  const [from, to] = [findBootedTalosVersion(before), findBootedTalosVersion(boot)];
   // Talos 1.14 writes nothing about an upgrade to this log, so only the version reveals it.
   const isOther = from !== null && to !== null && from !== to;
   const isUpgrade =
@@ -123,7 +123,7 @@ const resetReasons: readonly (readonly [RegExp, string])[] = [
   [/system reset pin/, 'the reset button or the mainboard reset the machine'],
 ];
 
-function hardwareOf({ lines }: BootLog): string | null {
+function findHardwareResetReason({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(
     ({ writer, message }) => writer === 'kernel' && message.includes('Previous system reset reason'),
   );
@@ -138,7 +138,7 @@ const oneKillMs = 2000;
 const killed = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;
 
 /** @param summary - the kernel's last `oom-kill:` line before the kill, which names the victim's cgroup */
-function killOf({ writer, message, at }: KeptLine, summary: KeptLine | null): MemoryKill | null {
+function parseMemoryKill({ writer, message, at }: KeptLine, summary: KeptLine | null): MemoryKill | null {
   if (at === null) return null;
   if (writer === 'talos' && message.startsWith('Sending SIGKILL to cgroup')) {
     return { at, podUid: podUidIn(message), process: null };
@@ -149,12 +149,12 @@ function killOf({ writer, message, at }: KeptLine, summary: KeptLine | null): Me
   return { at, podUid: podUidIn(cgroup ?? ''), process };
 }
 
-function memoryKillsOf(lines: readonly KeptLine[]): readonly MemoryKill[] {
+function findMemoryKills(lines: readonly KeptLine[]): readonly MemoryKill[] {
   const kills: MemoryKill[] = [];
   let summary: KeptLine | null = null;
   for (const line of lines) {
     if (line.writer === 'kernel' && line.message.startsWith('oom-kill:')) summary = line;
-    const kill = killOf(line, summary);
+    const kill = parseMemoryKill(line, summary);
     if (kill === null) continue;
     const last = kills.at(-1);
     const isSame = last?.podUid && last.podUid === kill.podUid && kill.at - last.at <= oneKillMs;
@@ -168,14 +168,14 @@ export function parseBoots(text: string): readonly PastBoot[] {
   const logs = splitBoots(text);
   return logs.map((log, index) => {
     const before = logs[index - 1];
-    const reason = reasonOf(before, log);
+    const reason = determineBootReason(before, log);
     return {
       startedAt: log.startedAt,
       previousEndedAt: before?.lines.findLast(({ at }) => at !== null)?.at ?? null,
       ...reason,
       // An orderly reboot with kexec does not reset the hardware, so the reset reason may be stale.
-      hardware: reason.cause === 'unexpected' ? hardwareOf(log) : null,
-      memoryKills: memoryKillsOf(log.lines),
+      hardware: reason.cause === 'unexpected' ? findHardwareResetReason(log) : null,
+      memoryKills: findMemoryKills(log.lines),
     };
   });
 }
@@ -183,5 +183,5 @@ export function parseBoots(text: string): readonly PastBoot[] {
 /** `dmesg` covers only the current boot, but any role may read it on any Talos version. */
 export function parseDmesg(lines: readonly string[]): Pick<PastBoot, 'hardware' | 'memoryKills'> {
   const log = splitBoots(lines.join('\n')).at(-1);
-  return { hardware: log ? hardwareOf(log) : null, memoryKills: memoryKillsOf(log?.lines ?? []) };
+  return { hardware: log ? findHardwareResetReason(log) : null, memoryKills: findMemoryKills(log?.lines ?? []) };
 }

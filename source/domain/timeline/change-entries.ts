@@ -4,12 +4,12 @@ import { describeCompletedOperation } from './absence-entries.ts';
 import { takesDown } from './absences.ts';
 import { type EntryDraft, entryNodes, momentAt, type TimelineContext } from './drafts.ts';
 import {
+  filterNotesByKind,
   type MachineNotes,
   machineKey,
   type NotedMachine,
-  type NoteOf,
+  type NoteOfKind,
   noteKey,
-  notesOf,
   type TimelineNote,
 } from './notes.ts';
 import { unseenSince } from './spells.ts';
@@ -18,7 +18,7 @@ const change = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minuteMs } }) as const;
 
 /** Pairs each note with the previous one if they differ. Two instances may have noted the same change. */
-const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
+const findChangedPairs = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
   notes.flatMap((note, index) => {
     const before = notes[index - 1];
     return before === undefined || valueIn(before) === valueIn(note) ? [] : [[before, note] as const];
@@ -32,13 +32,13 @@ const byYou = (changes: readonly PastChange[], at: number, notBefore = at): stri
 export const sameKillMs = 3000;
 
 function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
-  const all = notesOf(notes, 'kill');
+  const all = filterNotesByKind(notes, 'kill');
   const names = new Map(
     all.flatMap(({ podUid, pod }) => (podUid !== null && pod !== null ? [[podUid, pod] as const] : [])),
   );
-  const victimOf = ({ pod, podUid, process }: NoteOf<'kill'>): string =>
+  const getVictim = ({ pod, podUid, process }: NoteOfKind<'kill'>): string =>
     pod ?? names.get(podUid ?? '') ?? process ?? (podUid === null ? 'a process' : 'a pod');
-  return [...Map.groupBy(all, victimOf)].flatMap(([victim, kills]) =>
+  return [...Map.groupBy(all, getVictim)].flatMap(([victim, kills]) =>
     kills
       .filter(({ at }, index) => at - (kills[index - 1]?.at ?? 0) > sameKillMs)
       .map((kill): EntryDraft => {
@@ -72,13 +72,15 @@ export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineCon
   const { machine, notes } = own;
   const nodes = entryNodes(machine);
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
-  const kubelets = pairsOf(notesOf(notes, 'kubelet'), ({ version }) => version).map(([before, note]): EntryDraft => {
-    const unseen = unseenSince(spans, note.at);
-    const by = byYou(configures, note.at, unseen.notBefore);
-    const text = `kubelet ${before.version} → ${note.version}${by}`;
-    return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
-  });
-  const configured = notesOf(notes, 'configured')
+  const kubelets = findChangedPairs(filterNotesByKind(notes, 'kubelet'), ({ version }) => version).map(
+    ([before, note]): EntryDraft => {
+      const unseen = unseenSince(spans, note.at);
+      const by = byYou(configures, note.at, unseen.notBefore);
+      const text = `kubelet ${before.version} → ${note.version}${by}`;
+      return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
+    },
+  );
+  const configured = filterNotesByKind(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
     .map(
       (note): EntryDraft => ({
@@ -97,32 +99,34 @@ export function memberDrafts(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,
 ): readonly EntryDraft[] {
-  return pairsOf(notesOf(notes, 'members'), ({ members }) => members).flatMap(([before, { at, members }]) => {
-    const unseen = unseenSince(spans, at);
-    const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
-    const by = byYou(removals, at, unseen.notBefore);
-    const only = (some: typeof members, others: typeof members) =>
-      some.filter(({ id }) => !others.some((one) => one.id === id));
-    const entry = (id: string, text: string) => ({
-      ...change('etcd', at, text),
-      ...unseen,
-      key: `member ${id} ${at}`,
-      nodes: [],
-    });
-    return [
-      ...only(before.members, members).map(
-        ({ id, name }): EntryDraft => ({
-          ...entry(id, `etcd member ${name} removed${by}`),
-          gravity: by === '' ? 'warning' : 'calm',
-        }),
-      ),
-      ...only(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
-    ];
-  });
+  return findChangedPairs(filterNotesByKind(notes, 'members'), ({ members }) => members).flatMap(
+    ([before, { at, members }]) => {
+      const unseen = unseenSince(spans, at);
+      const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
+      const by = byYou(removals, at, unseen.notBefore);
+      const only = (some: typeof members, others: typeof members) =>
+        some.filter(({ id }) => !others.some((one) => one.id === id));
+      const entry = (id: string, text: string) => ({
+        ...change('etcd', at, text),
+        ...unseen,
+        key: `member ${id} ${at}`,
+        nodes: [],
+      });
+      return [
+        ...only(before.members, members).map(
+          ({ id, name }): EntryDraft => ({
+            ...entry(id, `etcd member ${name} removed${by}`),
+            gravity: by === '' ? 'warning' : 'calm',
+          }),
+        ),
+        ...only(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
+      ];
+    },
+  );
 }
 
-export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOf<'leader'>[] =>
-  pairsOf(notesOf(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
+export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOfKind<'leader'>[] =>
+  findChangedPairs(filterNotesByKind(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
 
 type CommandDescription = readonly [EntryDraft['kind'], string] | null;
 

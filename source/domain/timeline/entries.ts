@@ -2,19 +2,19 @@ import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
 import { absenceDraft, joinBootLoops } from './absence-entries.ts';
-import { absencesOf, isPlanned } from './absences.ts';
+import { findAbsences, isPlanned } from './absences.ts';
 import { commandDrafts, leaderChanges, machineDrafts, memberDrafts } from './change-entries.ts';
 import { type EntryDraft, entryNodes, joinSeries, momentAt, type TimelineContext } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
 import {
+  filterNotesByKind,
   type MachineNotes,
   machineKey,
   type NotedMachine,
-  type NoteOf,
+  type NoteOfKind,
   notedMachine,
   noteKey,
   notesByMachine,
-  notesOf,
   type TimelineNote,
   timelineMs,
 } from './notes.ts';
@@ -87,7 +87,7 @@ function spellDraft(
 const startEvent = /^Started task |started with PID|^Service started as goroutine/;
 
 /** A service counts as unhealthy from its start until a check passes, which takes up to a minute. */
-const isStarting = ({ what, reason, at, until }: NoteOf<'spell'>): boolean =>
+const isStarting = ({ what, reason, at, until }: NoteOfKind<'spell'>): boolean =>
   what === 'service' && until - at < minuteMs && startEvent.test(reason);
 
 function spellDrafts(
@@ -95,10 +95,10 @@ function spellDrafts(
   { machine, notes }: { machine: NotedMachine | null; notes: MachineNotes['notes'] },
   context: TimelineContext,
 ) {
-  const spells = notesOf(notes, 'spell').filter(
+  const spells = filterNotesByKind(notes, 'spell').filter(
     (spell) => spell.what === what && !isStarting(spell) && (machine !== null || spell.machine === null),
   );
-  const boots = notesOf(notes, 'boot').map(({ at }) => at);
+  const boots = filterNotesByKind(notes, 'boot').map(({ at }) => at);
   return [...Map.groupBy(spells, ({ subject }) => subject).values()]
     .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))
     .filter(
@@ -108,24 +108,25 @@ function spellDrafts(
     .map((spell) => spellDraft(what, spell, machine, context));
 }
 
-const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number => (isOngoing ? now : (endedAt ?? at));
+const getEntryEnd = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
+  isOngoing ? now : (endedAt ?? at);
 
 /** Checks whether the part started during the incident and did not outlast it by much. */
 const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
-  part.at >= whole.at - minuteMs && endOf(part, now) <= endOf(whole, now) + recoveryMs;
+  part.at >= whole.at - minuteMs && getEntryEnd(part, now) <= getEntryEnd(whole, now) + recoveryMs;
 
-const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
+const isOnIncidentNode = (part: TimelineEntry, whole: TimelineEntry): boolean =>
   whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
 
 /** A service that fails for a minute, well after the machine is back, is not just starting. But etcd waits for its peers. */
 const isLaterFailure = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   part.kind === 'service' &&
   part.log?.id !== 'etcd' &&
-  part.at - endOf(whole, now) > minuteMs / 2 &&
-  endOf(part, now) - part.at >= minuteMs;
+  part.at - getEntryEnd(whole, now) > minuteMs / 2 &&
+  getEntryEnd(part, now) - part.at >= minuteMs;
 
 /** An election belongs to an incident only near its start or end, since the incident may last for days. */
-const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
+const isAtIncidentEdge = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   isDuring(part, whole, now) &&
   [whole.at, whole.endedAt ?? whole.at].some((at) => Math.abs(part.at - at) <= recoveryMs);
 
@@ -133,7 +134,7 @@ const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boo
 function explainsSilence(part: TimelineEntry, whole: TimelineEntry, now: number): boolean {
   if (whole.gravity === 'calm' && isDuring(part, whole, now)) return true;
   const bootAt = whole.log?.isBeforeBoot ? whole.log.at : null;
-  return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= endOf(part, now);
+  return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= getEntryEnd(part, now);
 }
 
 /** Adds each part to the details of its incident. Returns the incidents and the parts that belong to none. */
@@ -143,11 +144,11 @@ function absorb(
   belongs: (part: EntryDraft, whole: EntryDraft) => boolean,
 ): readonly [readonly EntryDraft[], readonly EntryDraft[]] {
   const sorted = Map.groupBy(parts, (part) => incidents.findLast((whole) => belongs(part, whole)));
-  const lineOf = (part: EntryDraft, whole: EntryDraft): string =>
-    part.nodes[0] && !isOnNodeOf(part, whole) ? `${part.nodes[0].name}: ${part.text}` : part.text;
+  const formatPart = (part: EntryDraft, whole: EntryDraft): string =>
+    part.nodes[0] && !isOnIncidentNode(part, whole) ? `${part.nodes[0].name}: ${part.text}` : part.text;
   const withParts = (whole: EntryDraft): EntryDraft => ({
     ...whole,
-    details: [...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => lineOf(part, whole))])],
+    details: [...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => formatPart(part, whole))])],
   });
   return [incidents.map(withParts), sorted.get(undefined) ?? []];
 }
@@ -191,32 +192,33 @@ const leaderDrafts = (notes: readonly TimelineNote[], { spans }: TimelineContext
     },
   }));
 
-const contextOf = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
+const createTimelineContext = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
   now,
   changes,
-  spans: watchedSpans(notesOf(notes, 'watch')),
+  spans: watchedSpans(filterNotesByKind(notes, 'watch')),
 });
 
 /** Maps each address to the boots that followed an unexpected stop or a Talos failure, oldest first. */
 export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
-  const context = contextOf(input);
+  const context = createTimelineContext(input);
   const { of } = notesByMachine(input.notes, input.nodes);
-  const bootsOf = (node: NodeRecord): readonly KnownBoot[] =>
-    absencesOf({ machine: notedMachine(node), notes: of(node) }, context).flatMap((one) =>
+  const findBoots = (node: NodeRecord): readonly KnownBoot[] =>
+    findAbsences({ machine: notedMachine(node), notes: of(node) }, context).flatMap((one) =>
       one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlanned(one)) ? [one.boot] : [],
     );
-  return new Map(input.nodes.map((node) => [node.address, bootsOf(node)]));
+  return new Map(input.nodes.map((node) => [node.address, findBoots(node)]));
 }
 
 /** Returns one entry for each incident or change of the last 30 days, oldest first. */
 export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] {
   const { notes, nodes, changes, now } = input;
-  const context = contextOf(input);
+  const context = createTimelineContext(input);
   const machines = notesByMachine(notes, nodes).all;
-  const absences = machines.flatMap((machine) => absencesOf(machine, context));
+  const absences = machines.flatMap((machine) => findAbsences(machine, context));
   const ofAll = (what: Lesser) => machines.flatMap((machine) => spellDrafts(what, machine, context));
   const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
-  const isOwnPart = (part: EntryDraft, whole: EntryDraft) => isOnNodeOf(part, whole) && isDuring(part, whole, now);
+  const isOwnPart = (part: EntryDraft, whole: EntryDraft) =>
+    isOnIncidentNode(part, whole) && isDuring(part, whole, now);
   // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
   const covered = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = commandDrafts(
@@ -232,7 +234,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
     (part, whole) =>
       isOwnPart(part, whole) &&
       !isLaterFailure(part, whole, now) &&
-      (part.kind !== 'problem' || part.at <= endOf(whole, now)),
+      (part.kind !== 'problem' || part.at <= getEntryEnd(whole, now)),
   );
   const [ordered, left] = absorb(commands, unexplained, isOwnPart);
   const [services, members] = absorb(
@@ -244,7 +246,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const [incidents, others] = absorb(
     [...withOwn, ...quorums],
     [...leaderDrafts(notes, context), ...ofCluster('unreachable')],
-    (part, whole) => (part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtEdgeOf(part, whole, now)),
+    (part, whole) => (part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtIncidentEdge(part, whole, now)),
   );
 
   return joinSeries([
@@ -258,5 +260,5 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
     ...machines.flatMap((machine) => machineDrafts(machine, context)),
     ...memberDrafts(notes, context),
     ...unwatchedEntries(context),
-  ]).filter((entry) => now - endOf(entry, now) < timelineMs);
+  ]).filter((entry) => now - getEntryEnd(entry, now) < timelineMs);
 }

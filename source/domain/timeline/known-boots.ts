@@ -1,4 +1,4 @@
-import { notesOf, type TimelineNote } from './notes.ts';
+import { filterNotesByKind, type TimelineNote } from './notes.ts';
 import type { PastBoot } from './types.ts';
 
 /** Combines all the notes about one boot of a machine. */
@@ -16,7 +16,7 @@ const sameLineMs = 3000;
 const markerMs = 120_000;
 
 function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
-  const all = notesOf(notes, 'log')
+  const all = filterNotesByKind(notes, 'log')
     .flatMap(({ boots }) => boots)
     .flatMap(({ startedAt, ...boot }) =>
       startedAt === null ? [] : [{ ...boot, at: startedAt, version: null, isLogged: true }],
@@ -35,9 +35,9 @@ function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
 /** Takes the notes of one machine and returns its boots, oldest first. */
 export function knownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[] {
   const boots = loggedBoots(notes);
-  const logs = notesOf(notes, 'log');
-  const resets = notesOf(notes, 'reset');
-  for (const { at, marker, version } of notesOf(notes, 'boot')) {
+  const logs = filterNotesByKind(notes, 'log');
+  const resets = filterNotesByKind(notes, 'reset');
+  for (const { at, marker, version } of filterNotesByKind(notes, 'boot')) {
     const free = boots.filter((boot) => boot.version === null);
     const [near] = free
       .filter((boot) => Math.abs(boot.at - at) < markerMs)

@@ -1,4 +1,4 @@
-import { identityOf } from '../machine.ts';
+import { getNodeIdentity } from '../machine.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
@@ -11,7 +11,7 @@ export interface NotedMachine {
 }
 
 export const notedMachine = (node: NodeRecord): NotedMachine => ({
-  id: identityOf(node),
+  id: getNodeIdentity(node),
   name: nodeName(node),
   address: node.address,
 });
@@ -86,10 +86,10 @@ export type TimelineNote =
   /** `pod` is NAMESPACE/NAME, or null if it is unknown. */
   | ({ readonly kind: 'kill'; readonly machine: NotedMachine; readonly pod: string | null } & MemoryKill);
 
-export type NoteOf<K extends TimelineNote['kind']> = Extract<TimelineNote, { readonly kind: K }>;
+export type NoteOfKind<K extends TimelineNote['kind']> = Extract<TimelineNote, { readonly kind: K }>;
 
-export const notesOf = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
-  notes.filter((note): note is NoteOf<K> => note.kind === kind).sort((a, b) => a.at - b.at);
+export const filterNotesByKind = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
+  notes.filter((note): note is NoteOfKind<K> => note.kind === kind).sort((a, b) => a.at - b.at);
 
 /**
  * Drops the watch notes of live views that covered only some of the requested nodes.
@@ -103,7 +103,7 @@ export const withoutPartialWatches = (
 
 export const timelineMs = 30 * 24 * 60 * 60_000;
 
-export const lastMomentOf = (note: TimelineNote): number => ('until' in note ? note.until : note.at);
+export const getNoteEndTime = (note: TimelineNote): number => ('until' in note ? note.until : note.at);
 
 /** Notes with the same key are about the same thing, and the newer one replaces the older one. */
 export function noteKey(note: TimelineNote): string {
@@ -131,17 +131,17 @@ export function notesByMachine(
     .sort((a, b) => a.note.at - b.note.at);
   const machines = [...own.map(({ machine }) => machine), ...nodes.map(notedMachine)];
   const ids = new Map(machines.flatMap(({ id, address }) => (id === null ? [] : [[address, id] as const])));
-  const keyOf = ({ id, address }: NotedMachine): string => id ?? ids.get(address) ?? address;
+  const getKey = ({ id, address }: NotedMachine): string => id ?? ids.get(address) ?? address;
   const latest = new Map<string, NotedMachine>();
   for (const machine of machines) {
-    const key = keyOf(machine);
+    const key = getKey(machine);
     const name = machine.name === machine.address ? (latest.get(key)?.name ?? machine.name) : machine.name;
     latest.set(key, { id: key, name, address: machine.address });
   }
-  const groups = Map.groupBy(own, ({ machine }) => keyOf(machine));
+  const groups = Map.groupBy(own, ({ machine }) => getKey(machine));
   const notesAt = (key: string) => (groups.get(key) ?? []).map(({ note }) => note);
   return {
     all: [...latest].map(([key, machine]) => ({ machine, notes: notesAt(key) })),
-    of: (node) => notesAt(keyOf(notedMachine(node))),
+    of: (node) => notesAt(getKey(notedMachine(node))),
   };
 }

@@ -2,12 +2,12 @@ import { bootTime } from '../age.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { hasServiceFailed, isOfTheView, lastEventOf, nodeAssessment } from '../health.ts';
+import { formatLastEvent, hasServiceFailed, isOfTheView, nodeAssessment } from '../health.ts';
 import { lastValue } from '../loaded.ts';
-import { bootMarkerOf, isSilent, type NodeRecord } from '../node.ts';
-import { kubernetesVersionOf, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
+import { getBootMarker, isSilent, type NodeRecord } from '../node.ts';
+import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
-import { type NoteOf, notedMachine, notesByMachine, notesOf, type TimelineNote } from './notes.ts';
+import { filterNotesByKind, type NoteOfKind, notedMachine, notesByMachine, type TimelineNote } from './notes.ts';
 
 export interface ClusterMoment {
   readonly at: number;
@@ -28,11 +28,11 @@ interface Cause {
   readonly text: string;
 }
 
-type Spell = NoteOf<'spell'>;
+type Spell = NoteOfKind<'spell'>;
 
 /** This state is carried from one observation to the next. */
 export interface Watching {
-  readonly watch: NoteOf<'watch'>;
+  readonly watch: NoteOfKind<'watch'>;
   /** The keys come from `getPeriodKey`. */
   readonly open: ReadonlyMap<string, Spell>;
   /** The state of these topics was known. See `getConditionTopic`. */
@@ -47,7 +47,7 @@ type Condition = Pick<Spell, 'machine' | 'what' | 'subject' | 'reason'> & { read
 const spellKey = ({ machine, what, subject }: Condition): string => `${machine?.address} ${what} ${subject}`;
 
 /** Returns the topic whose state must be known to decide that a period has started or ended. */
-function topicOf({ machine, what }: Pick<Spell, 'machine' | 'what'>): string {
+function getConditionTopic({ machine, what }: Pick<Spell, 'machine' | 'what'>): string {
   if (what === 'member' || what === 'quorum') return 'etcd';
   return machine === null ? 'cluster' : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
 }
@@ -82,7 +82,7 @@ function conditionsOfNode(node: NodeRecord): readonly Condition[] {
       machine,
       what: 'service',
       subject: one.id,
-      reason: lastEventOf(one),
+      reason: formatLastEvent(one),
       since: one.changedAt,
     }));
 }
@@ -113,7 +113,7 @@ const problemConditions = (
     });
 
 /** This topic records that the machine has been healthy during its current boot. */
-const healthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${bootMarkerOf(node)}`;
+const healthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${getBootMarker(node)}`;
 
 /** The doctor tolerates NotReady for minutes after a boot, but a node that was already healthy has finished booting. */
 function withRelapses({ nodes, causes = [] }: ClusterMoment, known: ReadonlySet<string>): readonly Cause[] {
@@ -162,17 +162,17 @@ export function watchSpells(
   const conditions = conditionsIn(observation, withRelapses(observation, new Set(healthy)));
   const open = new Map<string, Spell>();
   for (const [key, spell] of before?.open ?? []) {
-    if (doubted.includes(topicOf(spell))) open.set(key, { ...spell, until: at });
+    if (doubted.includes(getConditionTopic(spell))) open.set(key, { ...spell, until: at });
   }
-  for (const { since, ...condition } of conditions.filter((one) => topics.has(topicOf(one)))) {
-    const sawStart = before?.known.has(topicOf(condition)) ?? false;
+  for (const { since, ...condition } of conditions.filter((one) => topics.has(getConditionTopic(one)))) {
+    const sawStart = before?.known.has(getConditionTopic(condition)) ?? false;
     const start = Math.min(at, Math.max(since ?? at, sawStart ? at - watchGapMs : 0));
     const begun: Spell = { kind: 'spell', ...condition, at: start, until: at, sawStart, sawEnd: false };
     open.set(spellKey(condition), { ...(before?.open.get(spellKey(condition)) ?? begun), until: at });
   }
   const ended = [...(before?.open ?? [])]
     .filter(([key]) => !open.has(key))
-    .map(([, spell]) => (topics.has(topicOf(spell)) ? { ...spell, until: at, sawEnd: true } : spell));
+    .map(([, spell]) => (topics.has(getConditionTopic(spell)) ? { ...spell, until: at, sawEnd: true } : spell));
   const watch = { kind: 'watch', at: before?.watch.at ?? at, until: at } as const;
   return { watching: { watch, open, known: new Set([...topics, ...doubted, ...healthy]) }, ended };
 }
@@ -181,13 +181,17 @@ export function watchSpells(
 const sameBootMs = 30_000;
 
 /** Returns null if the current boot is unknown. `own` holds the existing notes of this machine. */
-export function bootNoteOf(node: NodeRecord, own: readonly TimelineNote[], now: number): NoteOf<'boot'> | null {
-  const [marker, at, version] = [bootMarkerOf(node), bootedAt(node), talosVersionOf(node)];
+export function getCurrentBootNote(
+  node: NodeRecord,
+  own: readonly TimelineNote[],
+  now: number,
+): NoteOfKind<'boot'> | null {
+  const [marker, at, version] = [getBootMarker(node), bootedAt(node), getTalosVersion(node)];
   if (!isAnswering(node) || marker === null || at === null || version === null) return null;
   if (node.facts.identity.status === 'loading') return null;
   // A machine without a hardware clock may have the same marker in every boot.
   const isUnique = bootTime(marker) !== null;
-  const noted = notesOf(own, 'boot').findLast((one) =>
+  const noted = filterNotesByKind(own, 'boot').findLast((one) =>
     isUnique ? one.marker === marker : Math.abs(one.at - at) < sameBootMs,
   );
   // The marker and the version are read separately, so around a reboot either may be stale.
@@ -196,14 +200,14 @@ export function bootNoteOf(node: NodeRecord, own: readonly TimelineNote[], now: 
 }
 
 function factsOfNode(node: NodeRecord, own: readonly TimelineNote[], at: number): readonly TimelineNote[] {
-  const boot = bootNoteOf(node, own, at);
+  const boot = getCurrentBootNote(node, own, at);
   if (boot === null) return [];
-  const version = kubernetesVersionOf(node);
-  const last = notesOf(own, 'kubelet').at(-1);
+  const version = getKubernetesVersion(node);
+  const last = filterNotesByKind(own, 'kubelet').at(-1);
   const machine = notedMachine(node);
   const kubelet: readonly TimelineNote[] =
     version === null ? [] : [last?.version === version ? last : { kind: 'kubelet', machine, at, version }];
-  return [boot, ...kubelet, ...notesOf(own, 'log').filter(({ marker }) => marker === boot.marker)];
+  return [boot, ...kubelet, ...filterNotesByKind(own, 'log').filter(({ marker }) => marker === boot.marker)];
 }
 
 function factsOfEtcd(
@@ -211,25 +215,25 @@ function factsOfEtcd(
   notes: readonly TimelineNote[],
 ): readonly TimelineNote[] {
   const facts: TimelineNote[] = [];
-  const address = leaderAddressOf(nodes, etcd);
+  const address = findLeaderAddress(nodes, etcd);
   const leader = nodes.find((node) => node.address === address);
   if (leader) {
-    const [last, machine] = [notesOf(notes, 'leader').at(-1), notedMachine(leader)];
+    const [last, machine] = [filterNotesByKind(notes, 'leader').at(-1), notedMachine(leader)];
     const isSame =
       last && (last.machine.address === address || (machine.id !== null && last.machine.id === machine.id));
     facts.push(isSame ? last : { kind: 'leader', machine, at });
   }
   if (members) {
-    const last = notesOf(notes, 'members').at(-1);
+    const last = filterNotesByKind(notes, 'members').at(-1);
     const started = members
       .filter(({ hostname }) => hostname !== '')
       .map(({ id, hostname }) => ({ id, name: hostname }));
-    const idsOf = (list: readonly { readonly id: string }[]) =>
+    const joinIds = (list: readonly { readonly id: string }[]) =>
       list
         .map(({ id }) => id)
         .sort()
         .join();
-    facts.push(last && idsOf(last.members) === idsOf(started) ? last : { kind: 'members', at, members: started });
+    facts.push(last && joinIds(last.members) === joinIds(started) ? last : { kind: 'members', at, members: started });
   }
   return facts;
 }

@@ -1,14 +1,14 @@
-import { hasServiceFailed, lastEventOf } from '../health.ts';
+import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { sameKillMs } from './change-entries.ts';
-import { type NoteOf, notesOf, type TimelineNote, timelineMs } from './notes.ts';
+import { filterNotesByKind, type NoteOfKind, type TimelineNote, timelineMs } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Describes a machine whose own records are being read for the timeline. */
 export interface MachineHistoryContext {
   readonly node: NodeRecord;
-  readonly boot: NoteOf<'boot'>;
+  readonly boot: NoteOfKind<'boot'>;
   /** These notes about the machine already exist. */
   readonly notes: readonly TimelineNote[];
   readonly now: number;
@@ -22,7 +22,7 @@ const maxRecordsPerLog = 200;
 
 const byOurClock = ({ node }: MachineHistoryContext, at: number): number => at - node.clockDifferenceMs;
 
-export function logNote(context: MachineHistoryContext, boots: readonly PastBoot[]): NoteOf<'log'> {
+export function logNote(context: MachineHistoryContext, boots: readonly PastBoot[]): NoteOfKind<'log'> {
   const { boot, now } = context;
   const ours = (at: number | null) => (at === null ? null : byOurClock(context, at));
   const kept = boots
@@ -44,8 +44,8 @@ export function logNote(context: MachineHistoryContext, boots: readonly PastBoot
 }
 
 /** Returns notes for the kills that are not recorded yet. Pod names are not filled in. */
-export function newKills(context: MachineHistoryContext, kills: readonly MemoryKill[]): readonly NoteOf<'kill'>[] {
-  const noted = notesOf(context.notes, 'kill');
+export function newKills(context: MachineHistoryContext, kills: readonly MemoryKill[]): readonly NoteOfKind<'kill'>[] {
+  const noted = filterNotesByKind(context.notes, 'kill');
   const machine = context.boot.machine;
   return kills
     .slice(-maxRecordsPerLog)
@@ -73,7 +73,7 @@ export function newConfiguration(context: MachineHistoryContext, changedAt: numb
   const { boot, notes, now } = context;
   const at = byOurClock(context, changedAt);
   const isOld = at - boot.at < startMs || now - at > timelineMs;
-  const isNoted = notesOf(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
+  const isNoted = filterNotesByKind(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
@@ -95,12 +95,12 @@ export function pastFailures(
   id: string,
   events: readonly PastEvent[],
 ): readonly TimelineNote[] {
-  const noted = notesOf(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
-  const spells: NoteOf<'spell'>[] = [];
+  const noted = filterNotesByKind(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
+  const spells: NoteOfKind<'spell'>[] = [];
   let failed: { readonly at: number; readonly reason: string } | null = null;
   for (const event of events.toReversed()) {
     if (event.at === null) continue;
-    if (hasServiceFailed(event)) failed ??= { at: event.at, reason: lastEventOf(event) };
+    if (hasServiceFailed(event)) failed ??= { at: event.at, reason: formatLastEvent(event) };
     else if (failed && event.state === 'Running') {
       const observed = { sawStart: true, sawEnd: true, until: event.at };
       spells.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...observed });
@@ -113,7 +113,7 @@ export function pastFailures(
     if (end?.at) spells.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });
   }
   // The times of events are only accurate to a few seconds.
-  const isNoted = ({ at, until }: NoteOf<'spell'>) =>
+  const isNoted = ({ at, until }: NoteOfKind<'spell'>) =>
     noted.some((one) => one.sawEnd && one.at - 5000 <= at && until <= one.until + 5000);
   return spells.filter((spell) => !isNoted(spell));
 }

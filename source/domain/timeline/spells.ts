@@ -1,5 +1,5 @@
 import { durationText } from '../duration.ts';
-import type { NoteOf } from './notes.ts';
+import type { NoteOfKind } from './notes.ts';
 import { watchGapMs } from './observe.ts';
 
 /** A live view was open from `at` to `until`. */
@@ -32,8 +32,8 @@ export function unseenSince(spans: readonly WatchedSpan[], at: number): { readon
 }
 
 /** Combines the periods that make up one incident. */
-export interface JoinedSpell extends NoteOf<'spell'> {
-  readonly parts: readonly NoteOf<'spell'>[];
+export interface JoinedSpell extends NoteOfKind<'spell'> {
+  readonly parts: readonly NoteOfKind<'spell'>[];
   /** Counts how often the condition started. */
   readonly times: number;
   /** This is the total time between the parts in which the condition was known to be over. */
@@ -48,7 +48,7 @@ export interface JoinedSpell extends NoteOf<'spell'> {
  * @param boots - the machine's boot times; a boot ends any period whose end was not observed
  */
 export function joinSpells(
-  spells: readonly NoteOf<'spell'>[],
+  spells: readonly NoteOfKind<'spell'>[],
   pauseMs: number,
   spans: readonly WatchedSpan[],
   boots: readonly number[] = [],

@@ -2,15 +2,15 @@ import type { Manifests } from '../apply/change.ts';
 import type { ValueChange } from '../apply/differences.ts';
 import type { ConfigurationDocument, Difference } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
-import { placesOf, versionIn } from '../drift/meaning.ts';
+import { listChangedFields, versionIn } from '../drift/meaning.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
-import { isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { getMinorVersion, isVersion, minorAfter, minorDistance } from '../minors.ts';
 import type { Role } from '../node.ts';
-import { kubernetesPatchOf, type ReleaseTable } from '../releases.ts';
+import { findLatestKubernetesPatch, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
-import { isPodOf, type KubernetesPart, kubernetesParts, unreadyOf } from './pods.ts';
+import { isPodOfPart, type KubernetesPart, kubernetesParts, listUnreadyPodNames } from './pods.ts';
 
 export const partNames: Readonly<Record<KubernetesPart, string>> = {
   'kube-apiserver': 'API server',
@@ -112,8 +112,8 @@ export const withoutVariant = (tag: string): string => versionedTag.exec(tag)?.[
 
 /** Returns null if the part can move to the version. A patch downgrade is allowed, to undo a bad patch. */
 export function findVersionJumpBlocker(version: string, part: KubernetesPart, to: string): Refused | null {
-  const minor = minorOf(version) ?? '';
-  const distance = minorDistance(minor, minorOf(to) ?? '');
+  const minor = getMinorVersion(version) ?? '';
+  const distance = minorDistance(minor, getMinorVersion(to) ?? '');
   if (distance < 0) {
     const remedy = `choose a version of Kubernetes ${minor} or newer: it cannot go back to an older minor`;
     return { reason: `${part} is newer than ${to}: ${version}`, remedy };
@@ -201,7 +201,7 @@ export function manifestsAfter(documents: Documents, to: string): Manifests {
 
 /** Returns the parts whose image the differences change, in upgrade order. */
 export function partsIn(differences: readonly Difference[]): readonly KubernetesPart[] {
-  const changed = differences.flatMap(placesOf);
+  const changed = differences.flatMap(listChangedFields);
   return kubernetesParts.filter((part) => {
     const { kind, path } = places[part];
     return changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`);
@@ -212,7 +212,7 @@ export function partsIn(differences: readonly Difference[]): readonly Kubernetes
 export function changesKubernetes(difference: Difference): boolean {
   const { folder, node } = difference;
   if (typeof folder === 'string' && versionIn(folder) === versionIn(node)) return false;
-  const changed = placesOf(difference);
+  const changed = listChangedFields(difference);
   return Object.values(places).some(
     ({ kind, path }) => changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`),
   );
@@ -239,11 +239,11 @@ export function kubernetesTarget(
   if (bare !== null && isVersion(bare)) return { to: `v${bare}` };
   const known = running.flatMap((one) => (one !== null && isVersion(one) ? [withoutVariant(one)] : []));
   const newest = known.sort(compareVersions).at(-1);
-  const minor = bare ?? minorOf(newest ?? '');
+  const minor = bare ?? getMinorVersion(newest ?? '');
   if (minor === null) return { problem: 'no node has reported its Kubernetes version' };
-  const patch = kubernetesPatchOf(releases, minor);
+  const patch = findLatestKubernetesPatch(releases, minor);
   if (patch === null) return { problem: `no stable release of Kubernetes ${minor} is known` };
-  const isAhead = newest && minorOf(newest) === minor && compareVersions(newest, patch) > 0;
+  const isAhead = newest && getMinorVersion(newest) === minor && compareVersions(newest, patch) > 0;
   return { to: isAhead ? newest : patch };
 }
 
@@ -265,8 +265,8 @@ export interface RunningParts {
 export function unmetConditions({ to, part }: KubernetesUpgrade, running: RunningParts): readonly string[] {
   const { pods, kubelet } = running;
   if (pods === undefined) return ['its static pods cannot be read'];
-  const unready = unreadyOf(pods, to);
-  const own = pods.find((pod) => part !== undefined && isPodOf(pod, part));
+  const unready = listUnreadyPodNames(pods, to);
+  const own = pods.find((pod) => part !== undefined && isPodOfPart(pod, part));
   const isNew =
     part === 'kubelet' ? withoutVariant(kubelet ?? '') === to : own?.images.some((image) => hasVersion(image, to));
   return [

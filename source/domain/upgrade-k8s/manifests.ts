@@ -4,8 +4,8 @@ import { valueAt } from '../drift/facts-of.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, isFrom, isVersion, minorOf } from '../minors.ts';
-import { type ReleaseTable, releaseOf } from '../releases.ts';
+import { compareMinors, getMinorVersion, isFrom, isVersion } from '../minors.ts';
+import { findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
 import { hasVersion, imageIn, manifestsAfter, withoutVariant, withRemedy } from './images.ts';
@@ -49,7 +49,7 @@ export function imagesOfTalos(spec: unknown): readonly string[] {
   return images.filter((image) => typeof image === 'string');
 }
 
-const taggedOf = (image: string) => {
+const parseImageNameAndTag = (image: string) => {
   const { repository = '', tag = null } = parseImage(image) ?? {};
   return { name: repository.split('/').at(-1) ?? '', tag: tag ?? '' };
 };
@@ -62,9 +62,9 @@ const taggedOf = (image: string) => {
 export function olderImages(named: readonly (readonly string[])[], running: readonly string[]): readonly string[] {
   const [images = [], ...others] = named;
   if (others.some((one) => one.join(' ') !== images.join(' '))) return [];
-  return images.map(taggedOf).flatMap(({ name, tag }) => {
+  return images.map(parseImageNameAndTag).flatMap(({ name, tag }) => {
     const [oldest] = running
-      .map(taggedOf)
+      .map(parseImageNameAndTag)
       .filter((one) => one.name === name && isVersion(one.tag))
       .map((one) => one.tag)
       .toSorted(compareVersions);
@@ -100,12 +100,12 @@ function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): st
 }
 
 function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsInput): string | null {
-  const [tool, node] = [talosctl, talos].map((one) => minorOf(one ?? ''));
+  const [tool, node] = [talosctl, talos].map((one) => getMinorVersion(one ?? ''));
   // talosctl refuses a newer Talos minor here, although it can upgrade a node to that minor.
   if (tool && node && compareMinors(tool, node) < 0) {
     return `talosctl ${talosctl} cannot do this for Talos ${talos}: install talosctl ${node} first`;
   }
-  const [newest, minor] = [releaseOf(releases, talosctl ?? '')?.kubernetesRange?.newest, minorOf(version)];
+  const [newest, minor] = [findRelease(releases, talosctl ?? '')?.kubernetesRange?.newest, getMinorVersion(version)];
   if (!newest || minor === null || compareMinors(minor, newest) <= 0) return null;
   return `talosctl ${talosctl} knows Kubernetes up to ${newest}: install a newer one first`;
 }

@@ -1,4 +1,4 @@
-import { minorOf } from '../minors.ts';
+import { getMinorVersion } from '../minors.ts';
 import type { ReleaseTable } from '../releases.ts';
 import { type KubernetesUpgrade, kubernetesTarget } from './images.ts';
 import { kubernetesOutlook } from './outlook.ts';
@@ -28,7 +28,7 @@ export function nextKubernetesUpgrade(
   // If Talos must be upgraded first, the plan is blocked and gives that reason.
   const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
   const next = stages[0]?.kind === 'kubernetes' ? commandsFor(stages.slice(1), goal) : [];
-  const isNewMinor = running.kubernetes.some((one) => one !== null && minorOf(one) !== minorOf(to));
+  const isNewMinor = running.kubernetes.some((one) => one !== null && getMinorVersion(one) !== getMinorVersion(to));
   return {
     to,
     ...(isNewMinor && { drain }),

@@ -1,6 +1,6 @@
-import { compareMinors, isVersion, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion, isVersion } from '../minors.ts';
 import { type Behind, behindText, clusterBehind, listDateText } from '../releases/behind.ts';
-import { kubernetesPatchOf, type ReleaseTable, releaseOf } from '../releases.ts';
+import { findLatestKubernetesPatch, findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
 /** Describes a Kubernetes minor that is newer than the oldest running one. */
@@ -29,11 +29,11 @@ export function kubernetesOutlook(
   if (!oldest) return { running, minors: [] };
   const known = versions.talos.flatMap((one) => (one !== null && isVersion(one) ? [one] : []));
   const [talos = ''] = known.sort(compareVersions);
-  const range = releaseOf(table, talos)?.kubernetesRange;
-  const defaults = table.releases.flatMap(({ kubernetes }) => minorOf(kubernetes ?? '') ?? []);
+  const range = findRelease(table, talos)?.kubernetesRange;
+  const defaults = table.releases.flatMap(({ kubernetes }) => getMinorVersion(kubernetes ?? '') ?? []);
   const all = new Set([...defaults, ...table.kubernetes.releases.map(({ minor }) => minor)]);
   const minors = [...all].sort(compareMinors).flatMap((minor) => {
-    const latest = kubernetesPatchOf(table, minor);
+    const latest = findLatestKubernetesPatch(table, minor);
     if (latest === null || compareMinors(minor, oldest.minor) <= 0) return [];
     return [{ minor, latest, needsNewerTalos: range ? compareMinors(minor, range.newest) > 0 : null }];
   });

@@ -1,9 +1,15 @@
 import { talosTuiLine } from '../command-line.ts';
-import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion, minorAfter, minorDistance } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
 import type { KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import { kubernetesPatchOf, latestStable, type MinorRange, type ReleaseTable, releaseOf } from '../releases.ts';
+import {
+  findLatestKubernetesPatch,
+  findRelease,
+  latestStable,
+  type MinorRange,
+  type ReleaseTable,
+} from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { counted } from '../words.ts';
 
@@ -12,8 +18,9 @@ interface Kubernetes {
   readonly newest: string;
 }
 
-const minorOfKnown = (version: string) => minorOf(version) ?? version;
-const rangeOf = (table: ReleaseTable, talos: string) => releaseOf(table, talos)?.kubernetesRange ?? null;
+const minorOfKnown = (version: string) => getMinorVersion(version) ?? version;
+const getSupportedKubernetes = (table: ReleaseTable, talos: string) =>
+  findRelease(table, talos)?.kubernetesRange ?? null;
 const isOlder = (version: string, minor: string) => compareMinors(minorOfKnown(version), minor) < 0;
 const isNewer = (version: string, minor: string) => compareMinors(minorOfKnown(version), minor) > 0;
 
@@ -25,15 +32,15 @@ function tooNew(step: TalosStep, { newest }: Kubernetes, range: MinorRange): rea
   if (!isNewer(newest, range.newest)) return [];
   const reason = `Kubernetes ${newest} is too new: ${worksWith(step.to, range)}`;
   // A patch upgrade within the running minor makes nothing worse, and may fix the problem.
-  if (minorOf(step.from) === minorOf(step.to)) return [warning(reason, null)];
+  if (getMinorVersion(step.from) === getMinorVersion(step.to)) return [warning(reason, null)];
   return [blocked(reason, 'upgrade by hand, following the release notes; Kubernetes cannot go back to an older minor')];
 }
 
 /** The result is never older than the newest running version, because an upgrade may have stopped halfway. */
 function nextKubernetes({ oldest, newest }: Kubernetes, table: ReleaseTable) {
   const minor = minorAfter(minorOfKnown(oldest)) ?? minorOfKnown(oldest);
-  const patch = kubernetesPatchOf(table, minor);
-  const known = [patch, minorOf(newest) === minor ? newest : null].filter((version) => version !== null);
+  const patch = findLatestKubernetesPatch(table, minor);
+  const known = [patch, getMinorVersion(newest) === minor ? newest : null].filter((version) => version !== null);
   const to = known.sort(compareVersions).at(-1);
   if (to !== undefined) return { minor, to, problems: [] };
   const unsure = `no patch release of Kubernetes ${minor} is known, so the plan uses v${minor}.0`;
@@ -41,7 +48,7 @@ function nextKubernetes({ oldest, newest }: Kubernetes, table: ReleaseTable) {
 }
 
 function unsupported(talos: string, minor: string, table: ReleaseTable): readonly Finding[] {
-  const range = rangeOf(table, talos);
+  const range = getSupportedKubernetes(table, talos);
   if (range === null) return [unknownRange(talos)];
   if (compareMinors(minor, range.newest) <= 0) return [];
   return [blocked(`Kubernetes ${minor} is needed first, but ${worksWith(talos, range)}`, null)];
@@ -101,7 +108,7 @@ export function withKubernetes(
   table: ReleaseTable,
 ): UpgradePath {
   if (steps.length === 0) return { steps, problems: [] };
-  const known = versions.filter((version) => version !== null && minorOf(version) !== null) as string[];
+  const known = versions.filter((version) => version !== null && getMinorVersion(version) !== null) as string[];
   known.sort(compareVersions);
   const [oldest, newest] = [known[0], known.at(-1)];
   const problems: Finding[] = [...startProblems(versions, known)];
@@ -109,7 +116,7 @@ export function withKubernetes(
   let running: Kubernetes = { oldest, newest };
   const all: PathStep[] = [];
   for (const step of steps) {
-    const range = rangeOf(table, step.to);
+    const range = getSupportedKubernetes(table, step.to);
     if (range === null) problems.push(unknownRange(step.to));
     else {
       problems.push(...tooNew(step, running, range));
@@ -136,13 +143,13 @@ interface Running {
 }
 
 const sortedVersions = (versions: readonly (string | null)[]): readonly string[] =>
-  versions.filter((one) => one !== null && minorOf(one) !== null).toSorted(compareKnown) as string[];
+  versions.filter((one) => one !== null && getMinorVersion(one) !== null).toSorted(compareKnown) as string[];
 
 const compareKnown = (a: string | null, b: string | null): number => compareVersions(a ?? '', b ?? '');
 
 /** Lists the Talos releases up to one that supports this Kubernetes version, or returns null if none is known. */
 function talosFor(kubernetes: string, talos: string, table: ReleaseTable): readonly string[] | null {
-  const range = rangeOf(table, talos);
+  const range = getSupportedKubernetes(table, talos);
   if (range === null || !isNewer(kubernetes, range.newest)) return [];
   const next = latestStable(table, minorAfter(minorOfKnown(talos)) ?? '');
   const rest = next === null ? null : talosFor(kubernetes, next, table);

@@ -8,7 +8,7 @@ export const kubernetesParts = ['kube-apiserver', 'kube-controller-manager', 'ku
 
 export type KubernetesPart = (typeof kubernetesParts)[number];
 
-export const isPodOf = ({ id }: Pick<StaticPod, 'id'>, part: KubernetesPart): boolean =>
+export const isPodOfPart = ({ id }: Pick<StaticPod, 'id'>, part: KubernetesPart): boolean =>
   id.startsWith(`kube-system/${part}-`);
 
 /** A pod has a newer image than the target if the upgrade is rolling back a bad patch. */
@@ -19,5 +19,5 @@ export const isAhead = ({ images }: StaticPod, to: string): boolean =>
   });
 
 /** Pods that are still to be rolled back are ignored, because they may well be unhealthy. */
-export const unreadyOf = (pods: readonly StaticPod[], to: string): readonly string[] =>
+export const listUnreadyPodNames = (pods: readonly StaticPod[], to: string): readonly string[] =>
   pods.filter((pod) => pod.isReady !== true && !isAhead(pod, to)).map(({ id }) => id.split('/').at(-1) ?? id);

@@ -31,7 +31,7 @@ export interface RemovedUse {
 type Documents = readonly ConfigurationDocument[];
 
 /** A list flag may be written as one comma-separated text, or given several times. */
-const itemsOf = (value: unknown): readonly string[] =>
+const splitFlagValues = (value: unknown): readonly string[] =>
   [value].flat().flatMap((one) => (typeof one === 'string' ? one.split(',') : []));
 
 /** `kind` and `path` give the location of `settings` in the configuration. */
@@ -51,7 +51,7 @@ function usesIn(
     minor,
   });
   const gone = splitWords(gates);
-  const gatesGiven = itemsOf(given['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
+  const gatesGiven = splitFlagValues(given['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
   const configured = ['extraConfig', 'config'].flatMap((field) => {
     const config = settings[field];
     const own = isFields(config) && isFields(config.featureGates) ? config.featureGates : {};
@@ -59,7 +59,7 @@ function usesIn(
   });
   const admission = ['enable-admission-plugins', 'disable-admission-plugins'].flatMap((flag) =>
     splitWords(plugins)
-      .filter((plugin) => itemsOf(given[flag]).includes(plugin))
+      .filter((plugin) => splitFlagValues(given[flag]).includes(plugin))
       .map((plugin) => use(`the admission plugin ${plugin}`, 'extraArgs', flag)),
   );
   return [

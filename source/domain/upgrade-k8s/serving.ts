@@ -1,7 +1,7 @@
 import type { ApiServer } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
-import { isPodOf, type KubernetesPart, kubernetesParts } from './pods.ts';
+import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';
 
 /** Holds the response of one control plane's API server at `/readyz`. */
 export type Readyz =
@@ -35,14 +35,14 @@ interface Evidence {
 }
 
 /** Talos 1.13 gives the API server no probes, so a ready pod proves only that a process exists. */
-export function apiServerStateOf({ readyz, hasResponded, pods, now }: Evidence): ApiServerState {
+export function assessApiServerState({ readyz, hasResponded, pods, now }: Evidence): ApiServerState {
   if (readyz.kind === 'serving') return readyz;
   if (readyz.kind === 'failing') {
     const checks = readyz.checks.length === 0 ? '' : `: ${readyz.checks.slice(0, maxListedChecks).join(', ')}`;
     return { kind: 'down', why: `/readyz fails${checks}` };
   }
   if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', why: '/readyz is not responding' };
-  const pod = pods?.find((one) => isPodOf(one, 'kube-apiserver'));
+  const pod = pods?.find((one) => isPodOfPart(one, 'kube-apiserver'));
   if (pods && pod?.isReady !== true) return { kind: 'down', why: 'its pod is not ready' };
   const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < freshMs;
   if (hasJustRestarted) return { kind: 'down', why: 'its pod has just restarted' };
@@ -53,7 +53,7 @@ export function apiServerStateOf({ readyz, hasResponded, pods, now }: Evidence):
  * Decides whether other control planes can rely on this API server. A crash-looping server serves between crashes, so
  * it does not count shortly after a failed start.
  */
-export function reliabilityOf(
+export function assessApiServerReliability(
   server: ApiServerState,
   pods: readonly StaticPod[] | undefined,
   now: number,
@@ -62,7 +62,7 @@ export function reliabilityOf(
   if (server.kind === 'unasked' && pods === undefined) {
     return { state: 'unknown', reason: 'neither /readyz nor its pod can be read' };
   }
-  const { lastExit, running } = pods?.find((one) => isPodOf(one, 'kube-apiserver')) ?? {};
+  const { lastExit, running } = pods?.find((one) => isPodOfPart(one, 'kube-apiserver')) ?? {};
   const hasCrashed = lastExit !== undefined && lastExit.code !== 0 && (lastExit.ranMs ?? 0) < crashLoopMs;
   return hasCrashed && running && Math.abs(now - running.since) < freshMs
     ? { state: 'unknown', reason: `it has just restarted after exit code ${lastExit.code}` }
@@ -71,7 +71,7 @@ export function reliabilityOf(
 
 /** Returns undefined for a static pod that the user defined. */
 export const partOfPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
-  kubernetesParts.find((part) => part !== 'kubelet' && isPodOf(pod, part));
+  kubernetesParts.find((part) => part !== 'kubelet' && isPodOfPart(pod, part));
 
 export const podName = ({ id }: Pick<StaticPod, 'id'>): string => id.split('/').at(-1) ?? id;
 

@@ -4,7 +4,7 @@ import type { Role } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
 import { findVersionJumpBlocker, hasVersion, type KubernetesUpgrade } from './images.ts';
-import { isAhead, isPodOf, unreadyOf } from './pods.ts';
+import { isAhead, isPodOfPart, listUnreadyPodNames } from './pods.ts';
 import type { ApiServerState } from './serving.ts';
 
 export interface ControlPlaneNow {
@@ -25,12 +25,12 @@ const isNode = (plane: ControlPlaneNow, { name, address }: StepNode): boolean =>
   plane.address === address || plane.name === name;
 
 const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
-  pods.some((pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)));
+  pods.some((pod) => isPodOfPart(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)));
 
 /** Checks the running images, because a configuration that names no image does not show the version. */
 function findVersionBlockers({ to, part }: KubernetesUpgrade, { name, pods = [] }: ControlPlaneNow): readonly string[] {
   if (part === undefined) return [];
-  const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
+  const images = pods.filter((pod) => isPodOfPart(pod, part)).flatMap((pod) => pod.images);
   const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
   return versions
     .flatMap((version) => findVersionJumpBlocker(version, part, to) ?? [])
@@ -64,7 +64,7 @@ export const serversToRepair = (to: string, all: readonly ControlPlaneNow[]): re
 function listControlPlaneProblems({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): readonly string[] {
   const { name, pods, server } = plane;
   if (pods === undefined || pods.length === 0) return [`the static pods of ${name} cannot be read`];
-  const unready = unreadyOf(pods, to);
+  const unready = listUnreadyPodNames(pods, to);
   const isOld = part !== 'kube-apiserver' && !hasServer(plane, to);
   return [
     ...(server.kind === 'down' ? [`the API server of ${name} is not serving: ${server.why}`] : []),

@@ -1,10 +1,10 @@
 import { lastValue } from '../loaded.ts';
-import { minorDistance, minorOf } from '../minors.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../node-facts.ts';
+import { getMinorVersion, minorDistance } from '../minors.ts';
+import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import { userKey } from '../own-keys.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { surveyOf } from '../preflight/survey.ts';
-import { releaseOf } from '../releases.ts';
+import { getNodeSurvey } from '../preflight/survey.ts';
+import { findRelease } from '../releases.ts';
 import { listed } from '../words.ts';
 import type { KubernetesPart } from './pods.ts';
 
@@ -34,15 +34,15 @@ interface DefaultChange {
 
 /** Every patch of a Talos minor has the same default minor (DefaultKubernetesVersion in pkg/machinery/constants). */
 const defaultMinor = ({ releases }: PlanInput, talos: string | null): string | null =>
-  minorOf(releaseOf(releases, talos ?? '')?.kubernetes ?? '');
+  getMinorVersion(findRelease(releases, talos ?? '')?.kubernetes ?? '');
 
-function componentsOf(input: PlanInput): readonly Component[] {
+function listNodeComponents(input: PlanInput): readonly Component[] {
   return input.nodes.flatMap((node) => {
     const { address } = node;
-    const images = lastValue(surveyOf(input.survey, address).configuration)?.kubernetesImages ?? [];
+    const images = lastValue(getNodeSurvey(input.survey, address).configuration)?.kubernetesImages ?? [];
     return images.map(({ part, tag }) => {
-      const running = part === 'kubelet' ? minorOf(kubernetesVersionOf(node) ?? '') : null;
-      const configured = tag === null ? defaultMinor(input, talosVersionOf(node)) : minorOf(tag);
+      const running = part === 'kubelet' ? getMinorVersion(getKubernetesVersion(node) ?? '') : null;
+      const configured = tag === null ? defaultMinor(input, getTalosVersion(node)) : getMinorVersion(tag);
       return { part, address, isDefault: tag === null, minor: running ?? configured };
     });
   });
@@ -52,7 +52,7 @@ function componentsOf(input: PlanInput): readonly Component[] {
 const allowedLag = (part: KubernetesPart): number => (part === 'kubelet' ? 3 : 1);
 
 /** Describes how the changed components break the version skew policy, or returns null if they do not. */
-function skewOf(all: readonly Component[], changed: readonly Component[]): string | null {
+function findSkewViolation(all: readonly Component[], changed: readonly Component[]): string | null {
   for (const server of all.filter(({ part }) => part === 'kube-apiserver')) {
     for (const { part, minor } of changed.includes(server) ? all : changed) {
       const lag = minorDistance(minor ?? '', server.minor ?? '');
@@ -80,7 +80,7 @@ export function defaultChanges<T extends TalosChange>(
   input: PlanInput,
   nodes: readonly T[],
 ): readonly (DefaultChange & { readonly node: T })[] {
-  let all = componentsOf(input);
+  let all = listNodeComponents(input);
   return nodes.flatMap((node) => {
     const before = all.filter(({ address, isDefault }) => address === node.address && isDefault);
     const [first] = before;
@@ -88,7 +88,7 @@ export function defaultChanges<T extends TalosChange>(
     const minor = defaultMinor(input, node.to);
     const changed = before.map((one) => ({ ...one, minor }));
     all = [...all.filter((one) => !before.includes(one)), ...changed];
-    const [kind, effect] = judged(first.minor, minor, skewOf(all, changed));
+    const [kind, effect] = judged(first.minor, minor, findSkewViolation(all, changed));
     const parts = before.map(({ part }) => part);
     const message = `no image is set for ${listed(parts)}, so Talos ${node.to} ${effect}`;
     return [{ node, kind, parts, message }];

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, isVersion, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion, isVersion } from '../minors.ts';
 import type { Role } from '../node.ts';
 import { listed } from '../words.ts';
 import { imageIn, imagePlacesIn, withoutVariant } from './images.ts';
@@ -78,7 +78,7 @@ function versionChanges({ before, after, role, running }: VersionQuestion): read
 
 /** upgrade-k8s cannot go back to the previous minor, so a user who asks for that gets a warning instead of a refusal. */
 function isOneMinorBack({ from, to }: VersionChange): boolean {
-  const [old = 0, next = 0] = [from, to].map((version) => Number(minorOf(version ?? '')?.split('.')[1]));
+  const [old = 0, next = 0] = [from, to].map((version) => Number(getMinorVersion(version ?? '')?.split('.')[1]));
   return next === old - 1;
 }
 
@@ -87,10 +87,10 @@ function findMinorChangeBlocker(
   { from, to }: VersionChange,
   { after, role, others }: VersionQuestion,
 ): VersionCheckResult | null {
-  const [old, minor] = [minorOf(from ?? ''), minorOf(to ?? '')];
+  const [old, minor] = [getMinorVersion(from ?? ''), getMinorVersion(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
-  if (others.length === 0 || others.some((one) => minorOf(one ?? '') !== minor)) {
+  if (others.length === 0 || others.some((one) => getMinorVersion(one ?? '') !== minor)) {
     return {
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp
@@ -144,12 +144,12 @@ export function checkVersions(question: VersionQuestion): VersionCheckResult {
 
 /** Explains why a machine with this configuration must not join a cluster of this version, or returns null. */
 export function findJoinVersionBlocker(documents: Documents, role: Role, cluster: string): string | null {
-  const minor = minorOf(cluster);
+  const minor = getMinorVersion(cluster);
   for (const part of minor === null ? [] : partsOn(role)) {
     const image = imageIn(documents, part);
     const version = imageVersion(image);
     if (image === null) return `it names no image for ${part}, so Talos would run its default Kubernetes version`;
-    if (version !== null && minorOf(version) !== minor) return `it has ${part} ${version}`;
+    if (version !== null && getMinorVersion(version) !== minor) return `it has ${part} ${version}`;
   }
   return null;
 }

@@ -1,4 +1,10 @@
-import { emptySchematic, type ImageReference, type Installer, installerOf, parseImage } from '../image-reference.ts';
+import {
+  emptySchematic,
+  type ImageReference,
+  type Installer,
+  parseImage,
+  parseInstallerName,
+} from '../image-reference.ts';
 import { isFrom, isVersion } from '../minors.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import { compareVersions } from '../versions.ts';
@@ -25,7 +31,7 @@ function refusal(reason: string, remedy: string, key: string | null): ImageRefus
 }
 
 /** Returns null for "latest", a digest alone, or any other tag that is not a version. */
-function versionOf({ tag }: ImageReference): string | null {
+function getTagVersion({ tag }: ImageReference): string | null {
   return tag !== null && isVersion(tag) ? tag : null;
 }
 
@@ -66,7 +72,7 @@ function isOfVersion(tag: string, version: string, installer: Installer | null):
 
 function versionRefusal(given: Given): ImageRefusal | null {
   const { reference, installer, version } = given;
-  const tagged = versionOf(reference);
+  const tagged = getTagVersion(reference);
   if (tagged === null) return untaggedRefusal(given);
   if (version === null || isOfVersion(tagged, version, installer)) return null;
   return refusal(`the image is ${tagged}, but this step goes to ${version}`, stepRemedy(given, version), null);
@@ -228,8 +234,8 @@ export function givenImage(
       refusals,
     };
   }
-  const version = stepVersion ?? versionOf(reference);
-  const installer = installerOf(reference);
+  const version = stepVersion ?? getTagVersion(reference);
+  const installer = parseInstallerName(reference);
   const given: Given = { text, reference, installer, version, targetVersion, running };
   return {
     ...common,
@@ -244,7 +250,7 @@ export function givenImage(
 
 function versionNotes({ reference, version }: Given): readonly string[] {
   const { tag, digest } = reference;
-  if (version === null || versionOf(reference) !== null) {
+  if (version === null || getTagVersion(reference) !== null) {
     return digest !== null && tag !== null ? ['the digest decides what is installed, not the tag'] : [];
   }
   const name = digest === null ? `tag ${tag ?? 'latest'}` : 'digest';

@@ -1,9 +1,9 @@
 import {
-  factoryOf,
   formatImage,
+  getFactoryLocation,
   type ImageReference,
-  installerOf,
   parseImage,
+  parseInstallerName,
   publicFactory,
   schematicIn,
 } from '../image-reference.ts';
@@ -18,7 +18,7 @@ const isPublic = (reference: ImageReference): boolean =>
  * Returns the configured install image if it shows where schematic images are hosted. The schematic in its name may be
  * outdated, because an upgrade does not change the configuration.
  */
-function templateOf({ configured, factoryHost }: RunningImage): ImageReference | null {
+function findImageTemplate({ configured, factoryHost }: RunningImage): ImageReference | null {
   const reference = configured?.reference;
   if (!reference || schematicIn(reference) === null) return null;
   // The public factory is not a mirror, so it cannot have served an image that another factory built.
@@ -28,21 +28,21 @@ function templateOf({ configured, factoryHost }: RunningImage): ImageReference |
 
 /** Returns the schematic's image on the registry of the running image, or null if the name is invalid. */
 export function imageAtSource(running: RunningImage, schematic: string, version: string): string | null {
-  const template = templateOf(running);
+  const template = findImageTemplate(running);
   if (template === null) return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
-  if (installerOf(template)) return factoryImage(factoryOf(template), schematic, running, version);
+  if (parseInstallerName(template)) return factoryImage(getFactoryLocation(template), schematic, running, version);
   const repository = template.repository.replace(/[^/]+$/, schematic);
   return formatImage({ ...template, repository, tag: version, digest: null });
 }
 
 /** Each factory has its own signing keys, and a node only boots images that are signed with keys that it trusts. */
 const isSignerUnknown = (running: RunningImage): boolean =>
-  running.secureBoot === true && running.factoryHost === null && templateOf(running) === null;
+  running.secureBoot === true && running.factoryHost === null && findImageTemplate(running) === null;
 
 /** Returns notes on where the schematic is pulled from if the install image names another source. */
 export function sourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
-  if (configured === null || templateOf(running) !== null) return [];
+  if (configured === null || findImageTemplate(running) !== null) return [];
   return [
     `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactory}`,
     ...(isSignerUnknown(running) ? [`unknown whether ${publicFactory} signed its current image`] : []),

@@ -1,5 +1,5 @@
 import type { ImageReference, Installer, UpgradeTarget } from '../image-reference.ts';
-import { emptySchematic, formatImage, installerOf, parseImage, schematicIn } from '../image-reference.ts';
+import { emptySchematic, formatImage, parseImage, parseInstallerName, schematicIn } from '../image-reference.ts';
 import { lastValue } from '../loaded.ts';
 import { isFrom, isVersion } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
@@ -40,7 +40,7 @@ function wouldTurn({ platform, mayBootUki }: RunningImage, version: string): boo
 function ownBuildReplaced(running: RunningImage, version: string): string | null {
   const { configured, schematic } = running;
   if (schematic !== null || !configured?.reference) return null;
-  if (installerOf(configured.reference) || schematicIn(configured.reference)) return null;
+  if (parseInstallerName(configured.reference) || schematicIn(configured.reference)) return null;
   return isGone(version) || wouldTurn(running, version) ? configured.text : null;
 }
 
@@ -67,7 +67,7 @@ function makeStock(running: RunningImage, version: string): Made {
 }
 
 function installerRegistry(reference: ImageReference | null): string | null {
-  return reference && installerOf(reference)?.isStock ? reference.registry : null;
+  return reference && parseInstallerName(reference)?.isStock ? reference.registry : null;
 }
 
 /** Uses the install image's repository, unless it is a factory image and so cannot be the running one. */
@@ -268,7 +268,7 @@ export function isAtTarget(input: {
   // Earlier steps on the path to the image's version use other images.
   const { tag } = reference;
   if (tag !== null && isVersion(tag) && compareVersions(tag, stepVersion) !== 0) return true;
-  return runsInstaller(runningImage(node, survey), installerOf(reference));
+  return runsInstaller(runningImage(node, survey), parseInstallerName(reference));
 }
 
 function hasEdits(

@@ -1,19 +1,19 @@
 import { lastValue } from '../loaded.ts';
 import { isVersion } from '../minors.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
+import { findLeaderAddress, getTalosVersion, memberOn } from '../node-facts.ts';
 import { onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type { Check, NodePart, NodePlan, Plan, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
-import { plannedSteps, upgradeOf } from '../preflight/planned-commands.ts';
+import { plannedSteps, planUpgradeCommand } from '../preflight/planned-commands.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
-import { surveyOf } from '../preflight/survey.ts';
+import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { rules } from './checks/rules.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
-import { currentStep, nextTalosStep, pathFor, targetVersionOf } from './targets.ts';
+import { currentStep, getTargetVersion, nextTalosStep, pathFor } from './targets.ts';
 
 interface Goal {
   /** This is the next Talos step, even if a Kubernetes upgrade comes first. */
@@ -28,13 +28,13 @@ function isNewer(running: string, wanted: string, step: TalosStep | null): boole
 }
 
 /** A node that runs the target version is `not known` until it is clear whether it also runs the target image. */
-function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): NodePart {
+function classifyNode(input: PlanInput, { step, version }: Goal, node: NodeRecord): NodePart {
   const { target, leftOut } = input.choices;
-  const running = talosVersionOf(node);
+  const running = getTalosVersion(node);
   if (leftOut.includes(node.address)) return 'left out';
   if (version === null || running === null || !isVersion(running)) return 'not known';
   if (isNewer(running, version, step)) return 'newer';
-  const survey = surveyOf(input.survey, node.address);
+  const survey = getNodeSurvey(input.survey, node.address);
   const isThere = isAtTarget({ node, survey, target, stepVersion: version });
   if (isThere === null) return 'not known';
   return isThere ? 'at target' : 'upgrade';
@@ -55,9 +55,9 @@ function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, g
 }
 
 /** Builds the fields that every node's plan has, whether or not the node is upgraded. */
-function baseOf({ production }: PlanInput, node: NodeRecord, part: NodePart): NodePlan {
+function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: NodePart): NodePlan {
   const role = roleOfNode(node);
-  const version = talosVersionOf(node);
+  const version = getTalosVersion(node);
   return {
     address: node.address,
     name: nodeName(node),
@@ -76,20 +76,20 @@ function baseOf({ production }: PlanInput, node: NodeRecord, part: NodePart): No
 
 function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place: string | null): NodePlan {
   const { etcd, nodes, choices } = input;
-  const survey = surveyOf(input.survey, node.address);
+  const survey = getNodeSurvey(input.survey, node.address);
   const image = chooseImage({
     node,
     survey,
     version: step.to,
     given: choices.target.image,
-    targetVersion: targetVersionOf(choices.target),
+    targetVersion: getTargetVersion(choices.target),
     schematics: choices.target.schematics,
   });
-  const command = image.image === null ? null : upgradeOf(input, node, image.image);
+  const command = image.image === null ? null : planUpgradeCommand(input, node, image.image);
   const member = { role: roleOfNode(node), memberId: memberOn(node, etcd) };
   const kubernetes = lastValue(input.survey.cluster.kubernetes);
   return {
-    ...baseOf(input, node, 'upgrade'),
+    ...buildBaseNodePlan(input, node, 'upgrade'),
     to: step.to,
     image,
     command,
@@ -103,10 +103,10 @@ function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place
  * @param step - null if Kubernetes comes first; the waiting nodes are then `upgrade` without an image or command
  */
 function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readonly NodePlan[] {
-  const parts = new Map(input.nodes.map((node) => [node, partOf(input, goal, node)]));
+  const parts = new Map(input.nodes.map((node) => [node, classifyNode(input, goal, node)]));
   const going = input.nodes.filter((node) => parts.get(node) === 'upgrade');
   const byAddress = new Map(going.map((node) => [node.address, node]));
-  const leaderAddress = leaderAddressOf(input.nodes, input.etcd);
+  const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
   const upgraded = orderNodes({
     nodes: going,
     leaderAddress,
@@ -117,12 +117,12 @@ function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readon
     if (!node) return [];
     return step
       ? [upgradedNode(input, step, node, place)]
-      : [{ ...baseOf(input, node, 'upgrade'), to: goal.version, place: 'waits for Kubernetes' }];
+      : [{ ...buildBaseNodePlan(input, node, 'upgrade'), to: goal.version, place: 'waits for Kubernetes' }];
   });
   const others = input.nodes.flatMap((node): readonly NodePlan[] => {
     const part = parts.get(node) ?? 'not known';
     if (part === 'upgrade') return [];
-    return [{ ...baseOf(input, node, part), place: reasonFor(part, talosVersionOf(node), goal) }];
+    return [{ ...buildBaseNodePlan(input, node, part), place: reasonFor(part, getTalosVersion(node), goal) }];
   });
   return [...upgraded, ...others];
 }
@@ -134,7 +134,7 @@ function isNothingToDo(path: UpgradePath, nodes: readonly NodePlan[]): boolean {
   return !isBlocked && isSettled && nodes.length > 0;
 }
 
-function verdictOf(path: UpgradePath, nodes: readonly NodePlan[], checks: readonly Check[]): Plan['verdict'] {
+function getPlanVerdict(path: UpgradePath, nodes: readonly NodePlan[], checks: readonly Check[]): Plan['verdict'] {
   if (isNothingToDo(path, nodes)) return 'nothing to do';
   if (checks.some(({ status }) => status === 'blocked')) return 'blocked';
   if (checks.some(({ status }) => status === 'reading')) return 'reading';
@@ -147,11 +147,11 @@ export function makePlan(input: PlanInput): Plan {
   const step = currentStep(path);
   const next = nextTalosStep(path);
   const { target } = input.choices;
-  const nodes = planNodes(input, step, { step: next, version: next?.to ?? targetVersionOf(target) });
+  const nodes = planNodes(input, step, { step: next, version: next?.to ?? getTargetVersion(target) });
   const checks = rules
     .map((rule) => rule(input, { path, step, nodes }))
     .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
   const steps = plannedSteps(input, path, step, nodes);
-  return { target, path, step, nodes, checks, steps, verdict: verdictOf(path, nodes, checks) };
+  return { target, path, step, nodes, checks, steps, verdict: getPlanVerdict(path, nodes, checks) };
 }

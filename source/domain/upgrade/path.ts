@@ -1,8 +1,8 @@
-import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { compareMinors, getMinorVersion, isStable, isVersion, minorAfter, minorDistance } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
 import type { TalosStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import { latestStable, type ReleaseTable, releaseOf, withdrawal } from '../releases.ts';
+import { findRelease, latestStable, type ReleaseTable, withdrawal } from '../releases.ts';
 import { withKubernetes } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';
 import { counted } from '../words.ts';
@@ -24,7 +24,7 @@ const extendTable = (minor: string) => `add the latest patch of Talos ${minor} t
 
 /** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
 function stationsBetween(from: string, target: string, table: ReleaseTable): Stations {
-  const [source, goal] = [minorOf(from), minorOf(target)];
+  const [source, goal] = [getMinorVersion(from), getMinorVersion(target)];
   if (source === null || goal === null || source === goal) {
     return { versions: [], problems: [], reachesTarget: true };
   }
@@ -51,15 +51,15 @@ function stationsBetween(from: string, target: string, table: ReleaseTable): Sta
 
 /** Returns the etcd minor versions before and after, or null if they are equal or one is unknown. */
 function etcdChange(from: string, to: string, table: ReleaseTable): TalosStep['etcd'] {
-  const [before, after] = [releaseOf(table, from)?.etcd ?? null, releaseOf(table, to)?.etcd ?? null];
+  const [before, after] = [findRelease(table, from)?.etcd ?? null, findRelease(table, to)?.etcd ?? null];
   if (before === null || after === null || before === after) return null;
   return { from: before, to: after };
 }
 
 /** Returns a blocker if the running Talos is too old for the step's installer. */
 function sourceProblem({ from, to }: TalosStep, table: ReleaseTable): readonly Finding[] {
-  const oldest = releaseOf(table, to)?.oldestSource ?? null;
-  const source = minorOf(from);
+  const oldest = findRelease(table, to)?.oldestSource ?? null;
+  const source = getMinorVersion(from);
   if (oldest === null || source === null || compareMinors(source, oldest) >= 0) return [];
   return [blocked(`${to} cannot be installed from ${from}: it needs Talos ${oldest} or newer`, null)];
 }
@@ -83,7 +83,7 @@ export function hopsBetween(
   const all = reachesTarget ? [...versions, target] : versions;
   const steps = all.map((to, index): TalosStep => {
     const before = all[index - 1] ?? from;
-    const patch = minorOf(before) === minorOf(to) ? 'latest patch' : 'next minor';
+    const patch = getMinorVersion(before) === getMinorVersion(to) ? 'latest patch' : 'next minor';
     const reason = to === target ? 'target' : patch;
     const isAhead = controlPlane !== null && compareVersions(controlPlane, before) > 0;
     const etcd = controlPlane === null ? null : etcdChange(isAhead ? controlPlane : before, to, table);
@@ -109,9 +109,9 @@ function refusal(target: string | null, oldest: string | undefined): Finding | n
   if (target === null) {
     return blocked('the target version is unknown', 'set it with --to, e.g. --to v1.13.9');
   }
-  const goal = minorOf(target);
+  const goal = getMinorVersion(target);
   if (goal === null) return blocked(`${target} is not a version`, 'give a full version, e.g. v1.13.9');
-  const running = oldest === undefined ? null : minorOf(oldest);
+  const running = oldest === undefined ? null : getMinorVersion(oldest);
   if (running === null) return blocked('no node has reported its Talos version', null);
   if (compareMinors(goal, running) >= 0) return null;
   return blocked(
@@ -121,7 +121,7 @@ function refusal(target: string | null, oldest: string | undefined): Finding | n
 }
 
 function targetWarnings(target: string, oldest: string, table: ReleaseTable): readonly Finding[] {
-  const latest = releaseOf(table, target)?.latest;
+  const latest = findRelease(table, target)?.latest;
   const isListed = latest !== undefined && compareVersions(target, latest) <= 0;
   const withdrawn = withdrawal(table, target);
   const warnings = [

@@ -1,4 +1,4 @@
-import { emptySchematic, type ImageReference, installerOf, parseImage } from '../image-reference.ts';
+import { emptySchematic, type ImageReference, parseImage, parseInstallerName } from '../image-reference.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
@@ -81,7 +81,7 @@ export function runningImage(node: NodeRecord, survey: NodeSurvey): RunningImage
     secureBoot: flavour(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
     // Before 1.10, only secure boot used a UKI (Talos 1.10 documentation, "systemd-boot").
     mayBootUki: security?.bootedWithUki ?? isFrom('1.10', version) !== false,
-    board: boardOf(lastValue(survey.kernelArguments), version, info?.architecture ?? null),
+    board: detectBoard(lastValue(survey.kernelArguments), version, info?.architecture ?? null),
     configured,
     isConfigurationRead: configuration !== null,
     factoryHost: hostWithPort(factory?.apiUrl ?? '') ?? read?.factory ?? null,
@@ -105,14 +105,14 @@ function flavour(
   schematic: string | null,
   installImage: ImageReference | null,
 ): boolean | null {
-  const installer = installImage && schematic !== null ? installerOf(installImage) : null;
+  const installer = installImage && schematic !== null ? parseInstallerName(installImage) : null;
   // An upgrade to another schematic does not change the install image, so it still indicates the disk layout.
   const installed = installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
   return running === false ? (installed ?? false) : (running ?? installed);
 }
 
 /** Talos 1.6 and older report the board they were built for. Since 1.7 it is an overlay in the schematic. */
-function boardOf(
+function detectBoard(
   kernelArguments: readonly string[] | null,
   version: string | null,
   architecture: string | null,
@@ -144,5 +144,5 @@ export function factoryImage(
   const name = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
   const image = `${place === '' ? '' : `${place}/`}${name}/${schematic}:${version}`;
   const reference = parseImage(image);
-  return reference && installerOf(reference)?.schematic === schematic ? image : null;
+  return reference && parseInstallerName(reference)?.schematic === schematic ? image : null;
 }

@@ -1,17 +1,17 @@
 import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
-import { isVersion, minorAfter, minorOf } from '../minors.ts';
+import { getMinorVersion, isVersion, minorAfter } from '../minors.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../node-facts.ts';
+import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import type { PathStep, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
-import { surveyOf } from '../preflight/survey.ts';
+import { getNodeSurvey } from '../preflight/survey.ts';
 import { isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { isAtTarget } from './image.ts';
 import { computePath, hopsBetween } from './path.ts';
 
 /** Returns the version that the user gave, or else the image's tag if that is a version. */
-export function targetVersionOf({ version, image }: UpgradeTarget): string | null {
+export function getTargetVersion({ version, image }: UpgradeTarget): string | null {
   if (version !== null || image === null) return version;
   const tag = parseImage(image)?.tag ?? null;
   return tag !== null && isVersion(tag) ? tag : null;
@@ -31,9 +31,9 @@ export function upgradePath(
   releases: ReleaseTable,
 ): UpgradePath {
   return computePath({
-    talosVersions: nodes.map(talosVersionOf),
-    controlPlaneVersions: nodes.filter((node) => roleOfNode(node) !== 'worker').map(talosVersionOf),
-    kubernetesVersions: all.map(kubernetesVersionOf),
+    talosVersions: nodes.map(getTalosVersion),
+    controlPlaneVersions: nodes.filter((node) => roleOfNode(node) !== 'worker').map(getTalosVersion),
+    kubernetesVersions: all.map(getKubernetesVersion),
     target,
     releases,
   });
@@ -41,7 +41,7 @@ export function upgradePath(
 
 /** If only the image changes, the path has no version step, so a reinstallation step is added. */
 export function pathFor(input: PlanInput): UpgradePath {
-  const target = targetVersionOf(input.choices.target);
+  const target = getTargetVersion(input.choices.target);
   const nodes = travelling(input);
   const path = upgradePath(nodes, input.nodes, target, input.releases);
   if (path.steps.length > 0 || target === null) return path;
@@ -52,8 +52,10 @@ export function pathFor(input: PlanInput): UpgradePath {
 function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version: string): readonly PathStep[] {
   const { target } = input.choices;
   const isNeeded = nodes.some((node) => {
-    if ((target.image === null && !target.schematics) || talosVersionOf(node) !== version) return false;
-    return isAtTarget({ node, survey: surveyOf(input.survey, node.address), target, stepVersion: version }) === false;
+    if ((target.image === null && !target.schematics) || getTalosVersion(node) !== version) return false;
+    return (
+      isAtTarget({ node, survey: getNodeSurvey(input.survey, node.address), target, stepVersion: version }) === false
+    );
   });
   return isNeeded ? [{ kind: 'talos', from: version, to: version, why: 'target', etcd: null }] : [];
 }
@@ -96,7 +98,7 @@ export function targetsFor(
 ): readonly TargetSuggestion[] {
   const known = talosVersions.filter((version) => version !== null && isVersion(version)) as string[];
   const [oldest] = known.sort(compareVersions);
-  const current = oldest === undefined ? null : minorOf(oldest);
+  const current = oldest === undefined ? null : getMinorVersion(oldest);
   if (oldest === undefined || current === null) return [];
   const stable = releases.releases.map(({ minor }) => latestStable(releases, minor));
   const newest = stable.findLast((version) => version !== null) ?? null;
@@ -110,7 +112,7 @@ export function targetsFor(
     if (version === null || isRepeated || compareVersions(version, oldest) <= 0) return [];
     const steps = stepsTo(oldest, version, releases);
     if (steps === null) return [];
-    const minor = minorOf(version) ?? version;
+    const minor = getMinorVersion(version) ?? version;
     return [{ version, minor, steps, isNewestStable: version === newest, note }];
   });
 }

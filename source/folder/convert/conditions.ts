@@ -11,7 +11,7 @@ interface Unconditional {
 const field = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
 
 /** A list item counts as half a level deeper, because it may have the same indentation as its key. */
-const depthOf = (line: string): number => line.search(/\S/) + (/^\s*-/.test(line) ? 0.5 : 0);
+const getIndentDepth = (line: string): number => line.search(/\S/) + (/^\s*-/.test(line) ? 0.5 : 0);
 
 const isEmpty = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
@@ -51,18 +51,18 @@ function withoutEmptied(lines: readonly string[], inside: ReadonlySet<number>): 
   let below = 0;
   for (const [index, line] of [...lines.entries()].toReversed()) {
     if (isEmpty(line)) continue;
-    if (inside.has(index) && !line.startsWith('---') && below <= depthOf(line)) kept[index] = '';
-    else below = line.startsWith('---') ? 0 : depthOf(line);
+    if (inside.has(index) && !line.startsWith('---') && below <= getIndentDepth(line)) kept[index] = '';
+    else below = line.startsWith('---') ? 0 : getIndentDepth(line);
   }
   return kept;
 }
 
 /** Returns each line's enclosing field names followed by its own. A level without a name is undefined. */
-function pathsOf(lines: readonly string[]): readonly (readonly (string | undefined)[])[] {
+function getFieldPathsByLine(lines: readonly string[]): readonly (readonly (string | undefined)[])[] {
   let above: { readonly depth: number; readonly name: string | undefined }[] = [];
   return lines.map((line) => {
     if (isEmpty(line)) return [];
-    const depth = depthOf(line);
+    const depth = getIndentDepth(line);
     above = [...above.filter((one) => one.depth < depth), { depth, name: field.exec(line.trim())?.[1] }];
     return above.map(({ name }) => name);
   });
@@ -80,7 +80,7 @@ export function withoutConditions(template: string, certain: readonly boolean[] 
   const read = withoutStatements(template, certain);
   if (!read) return { text: '', places: [''] };
   const places = new Set<string>();
-  const paths = pathsOf(read.lines);
+  const paths = getFieldPathsByLine(read.lines);
   const kept = read.lines.map((line, index) => {
     if (line.startsWith('---') || !(read.inside.has(index) || isExpansion(line))) return line;
     if (isEmpty(line)) return '';

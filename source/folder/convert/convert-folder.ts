@@ -7,7 +7,7 @@ import { converted, merged, prove } from '../../domain/convert/result.ts';
 import { subsystems } from '../../domain/convert/rules.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { placeText } from '../../domain/drift/difference.ts';
-import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
+import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { addedText, rewrite } from '../../talosctl/parse/converted-text.ts';
 import { editable } from '../../talosctl/parse/editable-configuration.ts';
@@ -16,7 +16,7 @@ import { mask } from './masked.ts';
 import type { SourceFile, SourceFolder } from './source-folder.ts';
 
 export interface ConvertTools extends JudgeTools {
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
 }
 
 /** Returns the file's new text, or null if that text does not parse to the planned result. */
@@ -98,7 +98,7 @@ const withKept = (file: SourceFile, kept: Kept): SourceFile => ({ ...file, kept:
 
 interface Prover {
   readonly machines: readonly ConvertedMachine[];
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
   readonly judge: Judge;
   readonly isWritten: boolean;
   plan(files: readonly SourceFile[]): Promise<Planned>;
@@ -115,9 +115,9 @@ async function proofFor(
   const moved = [...new Set(plans.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))];
   if (moved.length === 0) return null;
   const files = own.map(([file]) => file);
-  const resultOf = (some: readonly FilePlan[]) =>
+  const applyPlans = (some: readonly FilePlan[]) =>
     files.map(({ documents }, index) => converted(documents, some[index] ?? { moves: [] }));
-  const { before, after, differences, wrong } = prove(machine, resultOf([]), resultOf(plans), plans, publicKeyOf);
+  const { before, after, differences, wrong } = prove(machine, applyPlans([]), applyPlans(plans), plans, publicKeyOf);
   const changes = (place: string): string =>
     `converting its files one by one would change ${place} for ${machine.name}: put these settings in one file`;
   const blamed = Object.entries(wrong).filter(([name]) => moved.includes(name));
@@ -126,7 +126,7 @@ async function proofFor(
   const verdict = await judge({
     ...{ machine, before, after, moved, isWritten },
     unread: files.flatMap(({ doubts = [] }) => doubts.flatMap(({ places }) => places)),
-    afterOnly: (only) => merged(resultOf(planConversion(files, [machine], only))),
+    afterOnly: (only) => merged(applyPlans(planConversion(files, [machine], only))),
   });
   return 'blamed' in verdict
     ? { kept: keeping(verdict.blamed, verdict.reason), refused: verdict.refused }

@@ -113,12 +113,12 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
     bases ??= generatedBases(lastOldContract, null, tools).catch(() => null);
     const baseConfigs = await bases;
-    const mainOf = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
+    const findMain = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
-      if (own !== mainOf(one.before)) return own;
-      const value = withStandIns(own.value, mainOf(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
+      if (own !== findMain(one.before)) return own;
+      const value = withStandIns(own.value, findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
       // Some folders also give control plane secrets to workers.
-      return { ...own, value: withStandIns(value, mainOf(baseConfigs?.controlplane)?.value, []) as Fields };
+      return { ...own, value: withStandIns(value, findMain(baseConfigs?.controlplane)?.value, []) as Fields };
     });
     const afterOnly = (only: readonly string[]): Documents => convertedWhole(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };

@@ -1,5 +1,5 @@
 import type { ConvertedMachine } from '../../domain/convert/plan.ts';
-import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { roleInPath } from '../heap/assign.ts';
 import { type PatchFile, patchesFor } from '../patches.ts';
@@ -18,7 +18,7 @@ function isNotForWorkers({ documents }: PatchFile): boolean {
 
 function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
   const own = patchesFor(patches, node);
-  const stated = own.map(({ documents }) => factsOf(documents).role).findLast(Boolean);
+  const stated = own.map(({ documents }) => getConfigurationFacts(documents).role).findLast(Boolean);
   if (stated) return stated === node.role;
   if (own.some(isNotForWorkers)) return node.role === 'controlplane';
   // A patch with a host name is for that host, but its path may still indicate the role.

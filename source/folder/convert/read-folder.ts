@@ -3,7 +3,7 @@ import { valuesByPlace } from '../../domain/convert/doubts.ts';
 import type { ConvertedMachine } from '../../domain/convert/plan.ts';
 import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
-import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
@@ -11,7 +11,7 @@ import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import type { FormNode } from '../forms/form.ts';
 import { readForm, readFormFiles } from '../forms/registry.ts';
-import { contractOf } from '../given.ts';
+import { detectContract } from '../given.ts';
 import { readPatchFolder, widened } from '../heap/read-heap.ts';
 import { acceptedBundle, bundleIn } from '../joining-secrets.ts';
 import { type GoodFile, listFiles } from '../list-files.ts';
@@ -46,7 +46,7 @@ function findWriteBlocker({ documents }: GoodFile, text: string | null): string 
 }
 
 /** Reads a file as a conversion source, which is writable unless its content prevents that. */
-async function sourceOf(file: GoodFile): Promise<SourceFile> {
+async function readSourceFile(file: GoodFile): Promise<SourceFile> {
   if (file.isJsonPatch) {
     const places = file.documents.flatMap(({ value }) => valuesByPlace(value).map(([place]) => place));
     return {
@@ -75,10 +75,10 @@ const unreadSource = (file: string): SourceFile => ({
   isUnread: true,
 });
 
-const nameOf = ({ hostname, address }: MatchedNode): string => hostname ?? address;
+const getNodeName = ({ hostname, address }: MatchedNode): string => hostname ?? address;
 
 /** Assumes one machine for each configuration. This is used when the cluster is not read. */
-const nodesOf = (entries: readonly FolderConfiguration[], version: string): readonly ConvertedNode[] =>
+const inferNodes = (entries: readonly FolderConfiguration[], version: string): readonly ConvertedNode[] =>
   entries.map(({ file, hostname, role, addresses }) => ({
     address: addresses[0] ?? file,
     hostname: hostname ?? file.replace(/^.*[\\/]|\.ya?ml$/gi, ''),
@@ -89,14 +89,15 @@ const nodesOf = (entries: readonly FolderConfiguration[], version: string): read
 
 /** A patch beside complete configurations whose name suggests no target counts for all machines of its role. */
 function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
-  const target = likelyTarget(patch.file) ?? (isGood(patch) ? factsOf(patch.documents).role : null) ?? 'all';
+  const target =
+    likelyTarget(patch.file) ?? (isGood(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
   return typeof target === 'object' ? isRunningNodeCalled(node, target.node) : target === 'all' || target === node.role;
 }
 
 async function readWhole(files: readonly ReadFile[], options: ReadOptions): Promise<SourceFolder> {
   const { entries, mistakes } = wholeConfigurations(files);
   if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files));
-  const nodes = isAlone(options.nodes) ? nodesOf(entries, options.nodes.version) : options.nodes;
+  const nodes = isAlone(options.nodes) ? inferNodes(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
   const broken = files.filter((file) => !isGood(file) && mistakes.includes(file.mistake));
   const patches = [...files.filter(isGood).filter(({ documents }) => documents.some(isOfTalos)), ...broken].filter(
@@ -112,7 +113,7 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
     // If several configurations match the node, any of them may be the one that it uses.
     const shared = patches.filter((one) => isPatchFor(one, node)).map((one) => one.file);
     return found.map((file) => ({
-      name: nameOf(node),
+      name: getNodeName(node),
       role: node.role,
       version: node.version,
       bootsWithUki: node.bootsWithUki,
@@ -120,7 +121,7 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
     }));
   });
   const used = files.filter(isGood).filter((one) => bases.includes(one.file) || patches.includes(one));
-  const sources = await Promise.all(used.map(sourceOf));
+  const sources = await Promise.all(used.map(readSourceFile));
   return { files: [...sources, ...broken.map(({ file }) => unreadSource(file))], machines, mistakes };
 }
 
@@ -129,7 +130,7 @@ async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOption
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isAlone(nodes)) return cautiousContract(plain.patches);
   const response = await ask(tools.signal);
-  if (!('problem' in response)) return contractOf(response.documents, response.talos);
+  if (!('problem' in response)) return detectContract(response.documents, response.talos);
   const message = `The version that the cluster was created with is unknown: ${response.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
 }
@@ -148,7 +149,7 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
   const { nodes: given, tools } = options;
   const nodes: readonly (RunningNode & Reported & { readonly name: string })[] = isAlone(given)
     ? possibleMachines(plain.patches).map((node) => ({ ...node, version: given.version }))
-    : given.map((node) => ({ ...node, name: nameOf(node) }));
+    : given.map((node) => ({ ...node, name: getNodeName(node) }));
   const contract = await contractFor(plain, options);
   const needsOthers =
     plain.secrets.isAbsent ||
@@ -174,7 +175,7 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
   return {
     files: [
       ...Object.values(bases),
-      ...(await Promise.all(patches.map(sourceOf))),
+      ...(await Promise.all(patches.map(readSourceFile))),
       ...unread.map(({ file }) => unreadSource(file)),
     ],
     machines,

@@ -50,7 +50,7 @@ function unknownIn({ documents, sets, isUnread }: Layer): readonly string[] {
 const explainUnknownLayer = ({ isUnread, unreadReason }: Layer): string =>
   unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : inTemplate);
 
-const programOf = ({ program }: FolderForm): string => program.command[0] ?? 'Jinja';
+const getProgramName = ({ program }: FolderForm): string => program.command[0] ?? 'Jinja';
 
 const renderedBy = (program: string): string =>
   `${program || 'another program'} renders this file${program === 'talhelper' ? ' (update it to 3.1.17 first)' : ''}`;
@@ -63,7 +63,7 @@ function certainIn(file: string, { nodes }: FolderForm): readonly boolean[] {
 
 /** A layer is one of the tool's patches. It is either a file of its own or text within another file. */
 function layerSource(layer: Layer, files: FormFiles, form: FolderForm, node: FormNode): SourceFile {
-  const program = programOf(form);
+  const program = getProgramName(form);
   const { file, documents, isEncrypted, isUnread, lineOf, sets } = layer;
   const hidden = { path: null, text: null, isByHand: false, documents };
   if (layer.mistake) return { ...hidden, file, isUnread: true };
@@ -139,11 +139,11 @@ export async function readTool(
   reportedBy: (node: FormNode) => Reported,
   tools: RenderTools,
 ): Promise<SourceFolder> {
-  const program = programOf(form);
+  const program = getProgramName(form);
   const sources = new Map<string, SourceFile>();
   const bases = new Map<string, ReturnType<typeof basesFor>>();
 
-  async function baseOf({ role, wanted }: FormNode): Promise<SourceFile> {
+  async function getBase({ role, wanted }: FormNode): Promise<SourceFile> {
     // If the folder names no version, use the base that rules out the most documents.
     const contract = wanted.talos ?? lastOldContract;
     const base = bases.get(contract) ?? basesFor(contract, null, tools);
@@ -155,7 +155,7 @@ export async function readTool(
   for (const node of form.nodes) {
     const layers = node.layers.map((layer) => layerSource(layer, files, form, node));
     const own = [
-      ...(layers.some(isWhole) ? [] : [await baseOf(node)]),
+      ...(layers.some(isWhole) ? [] : [await getBase(node)]),
       ...(program === 'talhelper' ? [talhelperSource(node)] : []),
       ...layers,
     ];

@@ -12,7 +12,7 @@ export function roleCalled(word: string): 'controlplane' | 'worker' | null {
 }
 
 /** In Jinja and Go templates, every string except the empty one is true. */
-const truthOf = (value: Value): boolean | null => (value === null ? null : Boolean(value));
+const toTruthValue = (value: Value): boolean | null => (value === null ? null : Boolean(value));
 const negated = (value: Value): Value => (value === null ? null : !value);
 
 function isEqual(one: Value, other: Value): boolean | null {
@@ -27,7 +27,7 @@ function isEqual(one: Value, other: Value): boolean | null {
 
 /** One true operand decides `or` and one false operand decides `and`, even if the others are unknown. */
 function joined(parts: readonly Value[], decisive: boolean): Value {
-  const truths = parts.map(truthOf);
+  const truths = parts.map(toTruthValue);
   if (truths.includes(decisive)) return decisive;
   return truths.includes(null) ? null : !decisive;
 }
@@ -35,7 +35,7 @@ function joined(parts: readonly Value[], decisive: boolean): Value {
 /** A term is a word, a quoted string, or a nested list for an expression in parentheses. */
 type Term = string | readonly Term[];
 
-function termsOf(expression: string): readonly Term[] {
+function parseTerms(expression: string): readonly Term[] {
   const open: Term[][] = [[]];
   for (const [word] of expression.matchAll(/"[^"]*"|'[^']*'|[=!]=|[\w.$]+|\S/g)) {
     if (word === '(') open.push([]);
@@ -92,4 +92,4 @@ function goValue(terms: Term, known: Known): Value {
 
 /** Evaluates the condition of an `if`. Returns null if only the folder's own tool can decide it. */
 export const decideCondition = (expression: string, language: 'jinja' | 'go', known: Known): boolean | null =>
-  truthOf((language === 'go' ? goValue : jinjaValue)(termsOf(expression), known));
+  toTruthValue((language === 'go' ? goValue : jinjaValue)(parseTerms(expression), known));

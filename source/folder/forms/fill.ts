@@ -36,7 +36,7 @@ interface Block {
   readonly isTaken: boolean | null;
 }
 
-function branchOf({ isTaken }: Block, holds: boolean | null): Block {
+function enterNextBranch({ isTaken }: Block, holds: boolean | null): Block {
   if (isTaken === true || holds === false) return { applies: false, isTaken };
   return { applies: isTaken === null ? null : holds, isTaken: holds };
 }
@@ -58,7 +58,7 @@ function blocksAfter(
   if (word.startsWith('end')) return last ? outer : null;
   if (word.startsWith('el')) {
     const isLast = word === 'else' && rest.trim() === '';
-    return last ? [...outer, branchOf(last, isLast || holds)] : null;
+    return last ? [...outer, enterNextBranch(last, isLast || holds)] : null;
   }
   const opens = /^(?:if|for|range|with|define|block|macro|call|filter|raw|autoescape)$/.test(word);
   return opens || (word === 'set' && !rest.includes('=')) ? [...blocks, { applies: holds, isTaken: holds }] : blocks;
@@ -74,14 +74,14 @@ function assign(names: Map<string, NamedValue>, rest: string, applies: boolean |
 
 /** Returns the indentation of the multi-line YAML string at this position, or null if there is none. */
 function indentationOfText(before: string, after: string): string | null {
-  const linesOf = (text: string): string[] =>
+  const contentLines = (text: string): string[] =>
     text
       .replace(statement, '')
       .split('\n')
       .filter((line) => line.trim() !== '');
-  const next = /^ */.exec(linesOf(after)[0] ?? '')?.[0] ?? '';
+  const next = /^ */.exec(contentLines(after)[0] ?? '')?.[0] ?? '';
   let depth = next.length;
-  for (const line of linesOf(before).toReversed()) {
+  for (const line of contentLines(before).toReversed()) {
     if (line.search(/\S/) >= depth) continue;
     if (/[:-] +[|>][-+\d]*\s*$/.test(line) && line.search(/[^ -]/) < depth) return next;
     depth = line.search(/\S/);
@@ -98,7 +98,7 @@ function openedAt(text: string, applies: boolean | null, before: string, after: 
   return indentation === null ? text : text.replace(/ *$/, indentation) + openText;
 }
 
-const languageOf = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');
+const detectTagLanguage = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');
 
 /** Replaces `{{ NAME }}` with its value. Any other expression becomes `openText`. */
 const withValues = (text: string, names: Names): string =>
@@ -130,7 +130,7 @@ export function scanTemplate(original: string, given: Names): readonly TemplateS
   for (const match of source.matchAll(statement)) {
     const [word, rest] = [match[1] ?? match[3] ?? '', match[2] ?? match[4] ?? ''];
     const [tag, text, applies] = [match[0], source.slice(at, match.index), appliesIn(blocks)];
-    const holds = word.endsWith('if') ? decideCondition(rest, languageOf(tag), own) : null;
+    const holds = word.endsWith('if') ? decideCondition(rest, detectTagLanguage(tag), own) : null;
     const next = blocksAfter(blocks, word, rest, holds);
     if (next === null) return null;
     segments.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
@@ -141,7 +141,8 @@ export function scanTemplate(original: string, given: Names): readonly TemplateS
   return blocks.length === 0 ? [...segments, last] : null;
 }
 
-const sourceOf = (segments: readonly TemplateSegment[]): string => segments.map(({ text, tag }) => text + tag).join('');
+const joinSegments = (segments: readonly TemplateSegment[]): string =>
+  segments.map(({ text, tag }) => text + tag).join('');
 
 /** Renders a template as far as the known variables allow. Returns null if only its tool can read it. */
 export function fillTemplate(original: string, known: Names): Filled | null {
@@ -152,7 +153,7 @@ export function fillTemplate(original: string, known: Names): Filled | null {
     text += applies ? withValues(own, names) : onlyLines(own);
     const rest = segments.slice(index + 1);
     if (applies && !isClosed)
-      text = openedAt(text, rest[0]?.applies ?? null, sourceOf(segments.slice(0, index)) + own, sourceOf(rest));
+      text = openedAt(text, rest[0]?.applies ?? null, joinSegments(segments.slice(0, index)) + own, joinSegments(rest));
     text += onlyLines(tag);
     left += (applies === null ? own : onlyLines(own)) + onlyLines(tag);
   }
@@ -160,7 +161,7 @@ export function fillTemplate(original: string, known: Names): Filled | null {
 }
 
 /** Parses the "NAME=value" and "NAME: value" lines of a file, and records the line number of each. */
-export function variablesOf(text: string): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
+export function parseVariables(text: string): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
   const entries = text.split(/\r?\n/).flatMap((line, index) => {
     const [, name, written = ''] = /^(?:export\s+)?([A-Za-z_]\w*)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
     const value = /^(["'])(.*)\1/.exec(written)?.[2] ?? written.replace(/\s+#.*$/, '');

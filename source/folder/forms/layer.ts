@@ -1,6 +1,6 @@
 import type { ConfigurationDocument, Difference } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
@@ -52,7 +52,7 @@ const nothing = {
 };
 
 /** @param filled - null if the patch is a template that only its tool can read */
-export function layerOf(file: string, filled: Filled | null, original: string, firstLine = 1): Layer {
+export function parseLayer(file: string, filled: Filled | null, original: string, firstLine = 1): Layer {
   const below = (line: number): number => line + firstLine - 1;
   const unread = { ...nothing, file, sets: namesIn(original), isUnread: true } as const;
   if (filled === null || isJsonPatch(filled.text)) return unread;
@@ -88,7 +88,7 @@ type LayerContent = Pick<Layer, 'documents' | 'sets'>;
 
 /** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
 function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVersions> {
-  const { installImage, kubeletImage } = factsOf(documents);
+  const { installImage, kubeletImage } = getConfigurationFacts(documents);
   const { talos, schematic, kubernetes } = wantedBy(documents);
   const isHidden = (image: string | null, holder: string): boolean =>
     image === null ? sets.has('image') && sets.has(holder) : isOpenValue(image);
@@ -137,11 +137,12 @@ const subjects: readonly (readonly [place: RegExp, subject: Subject])[] = [
 
 const installer = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig installer/;
 
-const tagOf = (value: unknown): string | null => (typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null);
+const getImageTag = (value: unknown): string | null =>
+  typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null;
 
 /** Returns the tool setting that a difference concerns, or null if only a patch can set it. */
-export function subjectOf({ kind, path, folder, node }: Difference): Subject | null {
+export function findToolSetting({ kind, path, folder, node }: Difference): Subject | null {
   const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
-  if (installer.test(place)) return tagOf(folder) === tagOf(node) ? 'schematic' : 'talos';
+  if (installer.test(place)) return getImageTag(folder) === getImageTag(node) ? 'schematic' : 'talos';
   return subjects.find(([pattern]) => pattern.test(place))?.[1] ?? null;
 }

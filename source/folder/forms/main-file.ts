@@ -1,9 +1,9 @@
 import type { FolderFileError, FolderPlace } from '../../domain/drift/drift-state.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { createLineFinder, readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { fillTemplate, fillVariables, variablesOf } from './fill.ts';
+import { fillTemplate, fillVariables, parseVariables } from './fill.ts';
 import type { FormFiles } from './form.ts';
-import { type Layer, layerOf, plain } from './layer.ts';
+import { type Layer, parseLayer, plain } from './layer.ts';
 
 type Path = readonly (string | number)[];
 
@@ -33,7 +33,7 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
   const known = (variables ?? [])
     .toReversed()
     .flatMap((name) =>
-      [...variablesOf(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
+      [...parseVariables(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
     );
   const places = new Map(known);
   const names = new Map(known.filter(([, { value }]) => !isOpenValue(value)).map(([key, { value }]) => [key, value]));
@@ -72,12 +72,12 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
       const line = lineOf(...path);
       if (typeof value === 'string') {
         const isBlock = /[|>][-+\d]*\s*(?:#.*)?$/.test(lines[line - 1] ?? '');
-        return layerOf(file, fillTemplate(value, new Map()), value, isBlock ? line + 1 : line);
+        return parseLayer(file, fillTemplate(value, new Map()), value, isBlock ? line + 1 : line);
       }
       const whole = JSON.stringify(value) ?? '';
       // The patch is inline YAML, so its fields are looked up in the main file.
       return {
-        ...layerOf(file, plain(whole), whole),
+        ...parseLayer(file, plain(whole), whole),
         lineOf: (_document, steps) => lineOf(...path, ...steps.map(String)),
       };
     },

@@ -7,14 +7,14 @@ import type {
   FolderReading,
   MissingPart,
 } from '../../domain/drift/drift-state.ts';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { deletionsIn, withOpenFields } from '../../domain/drift/layers.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
 import { allowIt, lineInPatch, missingBy, withoutDocuments } from '../whole.ts';
 import type { WrittenIn } from '../written-values.ts';
 import type { FolderForm, FormNode } from './form.ts';
-import { subjectOf } from './layer.ts';
+import { findToolSetting } from './layer.ts';
 import { readForm, readFormFiles } from './registry.ts';
 import {
   type FormTools,
@@ -28,19 +28,20 @@ import {
 const placeText = ({ file, line }: FolderPlace): string => `${file}:${line}`;
 
 /** Locates a difference in the last patch that has the field, else in the tool's own field, else at the machine's entry. */
-const placeOf =
+const createDifferenceLocator =
   (node: FormNode) =>
   (difference: Difference): FolderPlace => {
     for (const layer of node.layers.toReversed()) {
       const line = lineInPatch(layer, difference);
       if (line !== null) return { file: layer.file, line };
     }
-    const subject = subjectOf(difference);
+    const subject = findToolSetting(difference);
     return (subject && node.own[subject]) ?? node.place;
   };
 
 /** Strips the domain, unless the node is named by its IP address. */
-const nameOf = ({ name }: FormNode): string => (/^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? ''));
+const getShortHostname = ({ name }: FormNode): string =>
+  /^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? '');
 
 /** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
 const certainLayers = ({ layers }: FormNode): FolderConfiguration['layers'] =>
@@ -57,22 +58,22 @@ function runningFor(node: FormNode, form: FolderForm, running: readonly RunningN
   if (node.isForRole) return undefined;
   const others = form.nodes.filter((one) => one !== node);
   return (
-    running.find((one) => isRunningNodeCalled(one, nameOf(node))) ??
+    running.find((one) => isRunningNodeCalled(one, getShortHostname(node))) ??
     running.find(
       ({ address, addresses = [], ...one }) =>
         node.addresses.some((own) => own === address || addresses.includes(own)) &&
-        !others.some((other) => isRunningNodeCalled({ address, ...one }, nameOf(other))),
+        !others.some((other) => isRunningNodeCalled({ address, ...one }, getShortHostname(other))),
     )
   );
 }
 
 const outputFor = (node: FormNode, outputs: readonly RenderOutput[]): RenderOutput | undefined =>
-  outputs.find(({ name, documents }) => name === node.id || factsOf(documents).hostname === node.name) ??
+  outputs.find(({ name, documents }) => name === node.id || getConfigurationFacts(documents).hostname === node.name) ??
   outputs.find(({ name }) => name.endsWith(`-${node.name}`));
 
 function renamed(node: FormNode, { hostname, address }: RunningNode): readonly FolderNote[] {
   if (node.isNameHidden) return [];
-  if (hostname === null || isRunningNodeCalled({ hostname, address, role: null }, nameOf(node))) return [];
+  if (hostname === null || isRunningNodeCalled({ hostname, address, role: null }, getShortHostname(node))) return [];
   return [
     {
       ...node.place,
@@ -113,11 +114,11 @@ function formEntries(
       hostname: machine || node.isForRole ? null : node.name,
       addresses: machine ? [machine.address] : [],
       place: node.place,
-      placeOf: placeOf(node),
+      locate: createDifferenceLocator(node),
     };
     const entry = output
       ? {
-          ...factsOf(output.documents),
+          ...getConfigurationFacts(output.documents),
           documents: output.documents,
           ...its,
           deletes: deletionsIn(node.layers.flatMap(({ documents }) => documents)),
@@ -139,7 +140,7 @@ function formEntries(
   const known = new Set(form.nodes.map((node) => (node.isNameHidden ? undefined : outputFor(node, outputs))));
   const others = outputs
     .filter((output) => !known.has(output))
-    .map(({ name, documents }) => ({ ...factsOf(documents), file: name, documents }));
+    .map(({ name, documents }) => ({ ...getConfigurationFacts(documents), file: name, documents }));
   return {
     entries: [...made.flatMap(({ entries }) => entries), ...others],
     notes: made.flatMap(({ notes }) => notes),
@@ -233,7 +234,7 @@ interface ReadFormFolder {
 const writtenIn = (folder: string, form: FolderForm, machines: ReadonlyMap<string, FormNode>): WrittenIn => ({
   place(address, _file, difference) {
     const node = machines.get(address);
-    const place = node && placeOf(node)(difference);
+    const place = node && createDifferenceLocator(node)(difference);
     return place ? { ...place, file: path.join(folder, place.file) } : null;
   },
   home: (address) => form.home(machines.get(address ?? '') ?? null),

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
 import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { hiddenFiles, listFiles } from '../list-files.ts';
-import { fileStampOf } from '../read-files.ts';
+import { readChangeStamp } from '../read-files.ts';
 import type { FolderForm, FormDefinition, FormFiles } from './form.ts';
 import { talhelper } from './talhelper.ts';
 import { talm } from './talm.ts';
@@ -45,7 +45,7 @@ export async function readFormFiles(folder: string, signal: AbortSignal): Promis
     const result = await readTextFile(one.path);
     if (result === null) continue;
     files.set(one.file.replaceAll(path.sep, '/'), 'text' in result ? withPlainLines(result.text) : '');
-    state.update(`${one.path} ${await fileStampOf(one.path)}\n`);
+    state.update(`${one.path} ${await readChangeStamp(one.path)}\n`);
   }
   return { files, state: state.digest('hex') };
 }

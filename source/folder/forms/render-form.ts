@@ -133,7 +133,7 @@ const joined = (some: readonly Outputs[]): Outputs => ({
   mistakes: some.flatMap(({ mistakes }) => mistakes),
 });
 
-function programOf(
+function buildRenderProgram(
   { folder, form }: RenderJob,
   output: string,
   node: FormNode | null,
@@ -192,7 +192,7 @@ async function check(
 /** Runs the tool once for all machines. If it stops halfway, the remaining outputs are missing rather than stale. */
 function renderAll(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   return inPrivateFolder(async (place) => {
-    const answer = await tools.run(programOf(job, place, null, signal));
+    const answer = await tools.run(buildRenderProgram(job, place, null, signal));
     const mistake = explain(answer, job.form, job.files);
     // Output with newly generated secrets is discarded, as it would look like another cluster's configuration.
     if (mistake && answer.exitCode === 0) return { ...nothing, mistakes: [mistake] };
@@ -229,7 +229,7 @@ async function withNodeFile(
 
 /** Runs the tool again with its reveal option only if a value is hidden. Older versions hide nothing and reject it. */
 async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<CallResult> {
-  const program = programOf(job, '', node, signal);
+  const program = buildRenderProgram(job, '', node, signal);
   const answer = await run(program);
   const { reveals } = job.form.program;
   const isHidden = reveals !== undefined && /[:-] ["']?\*{3}["']?(?:\s+#.*)?$/m.test(answer.stdout);

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
-import { emptySchematic, installerOf, parseImage } from '../../domain/image-reference.ts';
+import { emptySchematic, parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type OwnPlaces,
   outputPlaceholder,
 } from './form.ts';
-import { type Layer, layerOf, wantedWith, withV } from './layer.ts';
+import { type Layer, parseLayer, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 import { oldOutput } from './old-output.ts';
 import { schematicId } from './schematic-id.ts';
@@ -31,10 +31,10 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
   if (typeof written !== 'string' || !written.startsWith('@')) return main.patch(...path);
   const file = written.slice(1).replace(/^\.\//, '');
   const original = files.get(file);
-  if (original !== undefined) return layerOf(file, fillTemplate(main.fill(original), new Map()), original);
+  if (original !== undefined) return parseLayer(file, fillTemplate(main.fill(original), new Map()), original);
   const place = main.place(...path);
   const mistake = { file: main.file, line: place?.line ?? null, reason: `there is no ${file}` };
-  return { ...layerOf(file, null, ''), mistake };
+  return { ...parseLayer(file, null, ''), mistake };
 }
 
 /** Early talhelper versions had these patch fields. Only the tool knows if it still applies them, and in what order. */
@@ -43,7 +43,7 @@ function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): re
     const place = main.place(...path, name);
     if (!place) return [];
     const unreadReason = `talhelper has deprecated ${name}: move its content to patches first`;
-    const unread = layerOf(main.file, null, stringify(main.at(...path, name)));
+    const unread = parseLayer(main.file, null, stringify(main.at(...path, name)));
     return { ...unread, unreadReason, lineOf: () => place.line };
   });
 }
@@ -64,7 +64,7 @@ function ownLayer({ main, field, isControlPlane }: Entry): Layer {
     },
     ...(isControlPlane && schedules === true ? { cluster: { allowSchedulingOnControlPlanes: true } } : {}),
   };
-  return { ...layerOf(main.file, null, ''), documents: [{ kind: 'v1alpha1', name: null, value }] };
+  return { ...parseLayer(main.file, null, ''), documents: [{ kind: 'v1alpha1', name: null, value }] };
 }
 
 /** `field` looks in the machine's own fields first, then in those of its group. */
@@ -89,7 +89,7 @@ function entryAt(main: MainFile, index: number): Entry {
   };
 }
 
-function layersOf(files: FormFiles, entry: Entry): readonly Layer[] {
+function listNodeLayers(files: FormFiles, entry: Entry): readonly Layer[] {
   const { main, path, group } = entry;
   const talos = withV(main.text('talosVersion'));
   const isOld = talos !== null && compareVersions(talos, endedWith) < 0;
@@ -102,25 +102,25 @@ function layersOf(files: FormFiles, entry: Entry): readonly Layer[] {
   ];
 }
 
-function schematicOf({ field }: Entry): string | null {
+function getNodeSchematicId({ field }: Entry): string | null {
   const image = parseImage(String(field('talosImageURL') ?? ''));
-  if (image) return installerOf(image)?.schematic ?? null;
+  if (image) return parseInstallerName(image)?.schematic ?? null;
   const schematic = field('schematic');
   return schematic === undefined ? emptySchematic : schematicId(schematic);
 }
 
-function placesOf({ main, path, group }: Entry): OwnPlaces {
-  const placeOf = (...names: readonly string[]) =>
+function locateToolFields({ main, path, group }: Entry): OwnPlaces {
+  const locate = (...names: readonly string[]) =>
     names.map((name) => main.place(...path, name) ?? main.place(group, name)).find((place) => place);
   return {
     talos: main.place('talosVersion'),
     kubernetes: main.place('kubernetesVersion'),
-    schematic: placeOf('schematic', 'talosImageURL'),
-    disk: placeOf('installDisk', 'installDiskSelector'),
-    hostname: placeOf('hostname'),
-    network: placeOf('networkInterfaces'),
-    nameservers: placeOf('nameservers'),
-    labels: placeOf('nodeLabels'),
+    schematic: locate('schematic', 'talosImageURL'),
+    disk: locate('installDisk', 'installDiskSelector'),
+    hostname: locate('hostname'),
+    network: locate('networkInterfaces'),
+    nameservers: locate('nameservers'),
+    labels: locate('nodeLabels'),
     scheduling: main.place('allowSchedulingOnControlPlanes') ?? main.place('allowSchedulingOnMasters'),
     sans: main.place('additionalApiServerCertSans'),
     clusterName: main.place('clusterName'),
@@ -129,7 +129,7 @@ function placesOf({ main, path, group }: Entry): OwnPlaces {
 }
 
 /** A variable may hide the domain of a host name, or all of it. */
-function nameOf({ main, path }: Entry): string {
+function getNodeName({ main, path }: Entry): string {
   const [label] = String(main.at(...path, 'hostname') ?? '').split('.');
   const short = label && !isOpenValue(label) ? label : null;
   return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
@@ -138,12 +138,12 @@ function nameOf({ main, path }: Entry): string {
 function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode {
   const entry = entryAt(main, index);
   const { path, isControlPlane } = entry;
-  const name = nameOf(entry);
-  const layers = layersOf(files, entry);
+  const name = getNodeName(entry);
+  const layers = listNodeLayers(files, entry);
   const base = {
     talos: withV(main.text('talosVersion')),
     kubernetes: withV(main.text('kubernetesVersion')),
-    schematic: schematicOf(entry),
+    schematic: getNodeSchematicId(entry),
   };
   return {
     name,
@@ -154,7 +154,7 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode {
     place: main.place(...path) ?? { file: main.file, line: 1 },
     wanted: wantedWith(base, layers),
     layers,
-    own: placesOf(entry),
+    own: locateToolFields(entry),
   };
 }
 

@@ -1,6 +1,6 @@
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { type FolderForm, type FormDefinition, type FormNode, filePlaceholder } from './form.ts';
-import { layerOf, plain, wantedWith, withV } from './layer.ts';
+import { parseLayer, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 
 /** This is the first line of a machine's file. It distinguishes a talm folder from a Helm chart. */
@@ -11,8 +11,8 @@ function nodeIn(file: string, text: string, main: MainFile): FormNode | null {
   const addresses = modeline.exec(text)?.[1];
   if (addresses === undefined) return null;
   // The machine's file is applied after the templates, so its values win.
-  const layer = layerOf(file, plain(text), text);
-  const { hostname, role } = factsOf(layer.documents);
+  const layer = parseLayer(file, plain(text), text);
+  const { hostname, role } = getConfigurationFacts(layer.documents);
   const id = file.replace(/^.*\//, '').replace(ending, '');
   const kubernetes = withV(main.text('templateOptions', 'kubernetesVersion'));
   return {

@@ -1,6 +1,6 @@
-import { installerOf, parseImage } from '../../domain/image-reference.ts';
+import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import { type FolderForm, type FormDefinition, type FormFiles, type FormNode, outputPlaceholder } from './form.ts';
-import { type Layer, layerOf, plain, wantedWith, withV } from './layer.ts';
+import { type Layer, parseLayer, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 import { oldOutput } from './old-output.ts';
 import { schematicId } from './schematic-id.ts';
@@ -13,8 +13,8 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
   if (typeof written !== 'string') return main.patch(...path);
   const file = written.replace(/^\.\//, '');
   const text = files.get(file);
-  if (text !== undefined) return layerOf(file, plain(main.fill(text)), text);
-  const unread = layerOf(file, null, '');
+  if (text !== undefined) return parseLayer(file, plain(main.fill(text)), text);
+  const unread = parseLayer(file, null, '');
   if (/^https?:/.test(file)) return unread;
   const line = main.place(...path)?.line ?? null;
   return { ...unread, mistake: { file: main.file, line, reason: `there is no ${file}` } };
@@ -23,7 +23,7 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
 const patchesAt = (files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] =>
   main.list(...path).map((_, index) => patchAt(files, main, ...path, index));
 
-function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
+function readNode(files: FormFiles, main: MainFile, name: string): FormNode {
   const path = ['nodes', name] as const;
   const isWorker = main.text(...path, 'kind') === 'worker';
   // The installer of the node replaces the shared one.
@@ -40,7 +40,7 @@ function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
   const base = {
     talos: image?.tag ?? (schematic === undefined ? null : withV(main.text(...talosVersion))),
     kubernetes: withV(main.text('kubernetesVersion')),
-    schematic: (image && installerOf(image)?.schematic) ?? schematicId(schematic),
+    schematic: (image && parseInstallerName(image)?.schematic) ?? schematicId(schematic),
   };
   const imagePlace = main.place(...from, 'installer', 'image');
   return {
@@ -80,7 +80,7 @@ export const talstomize: FormDefinition = {
     const file = [...files.keys()].find((name) => mark.test(name));
     if (file === undefined) return null;
     const main = readMainFile(files, file, ['.env']);
-    const nodes = Object.keys(main.at('nodes') ?? {}).map((name) => nodeOf(files, main, name));
+    const nodes = Object.keys(main.at('nodes') ?? {}).map((name) => readNode(files, main, name));
     return {
       nodes,
       program: {

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { type NamedValue, roleCalled } from './conditions.ts';
-import { fillTemplate, type Names, variablesOf } from './fill.ts';
+import { fillTemplate, type Names, parseVariables } from './fill.ts';
 import {
   type FolderForm,
   type FormDefinition,
@@ -11,7 +11,7 @@ import {
   type FormProgram,
   nodePlaceholder,
 } from './form.ts';
-import { type Layer, layerOf, wantedWith } from './layer.ts';
+import { type Layer, parseLayer, wantedWith } from './layer.ts';
 
 type Role = NonNullable<FormNode['role']>;
 
@@ -25,11 +25,11 @@ const recipe = /^(render[\w-]*) +\w+ *:/m;
 /** Templates with these names apply to all machines, in this order. */
 const shared = ['cluster', 'machineconfig', 'base', 'common', 'all'];
 
-const stemOf = (file: string): string => file.replace(/^.*\//, '').replace(ending, '');
+const getFileStem = (file: string): string => file.replace(/^.*\//, '').replace(ending, '');
 const isOfTalosText = (text: string): boolean => /^(?:machine:|cluster:|apiVersion: v1alpha1\b)/m.test(text);
 /** Only a complete configuration has a token. A patch does not. */
 const isWhole = (text = ''): boolean => /^version: /m.test(text) && /^ +token: /m.test(text);
-const roleOfFile = (file: string): Role | null => roleCalled(stemOf(file).replace(/[-_.]?config$/, ''));
+const roleOfFile = (file: string): Role | null => roleCalled(getFileStem(file).replace(/[-_.]?config$/, ''));
 
 /** Looks for a per-machine target such as `render-%`, or for a target that takes the machine as a variable. */
 function makeCommand(text: string): readonly string[] | null {
@@ -78,12 +78,12 @@ interface Templates {
 
 function layerAt({ files, variables }: Templates, file: string, role: Role | null): Layer {
   const text = files.get(file) ?? '';
-  return layerOf(file, fillTemplate(text, namesFor(text, variables, role)), text);
+  return parseLayer(file, fillTemplate(text, namesFor(text, variables, role)), text);
 }
 
 /** The machine's own template decides its role, or else its folder, its file name or a template for all machines. */
 function statedRole(all: Templates, file: string): Role | null {
-  const writtenIn = (name: string): Role | null => factsOf(layerAt(all, name, null).documents).role;
+  const writtenIn = (name: string): Role | null => getConfigurationFacts(layerAt(all, name, null).documents).role;
   const folders = file.split('/').slice(0, -1).map(roleCalled);
   return [writtenIn(file), ...folders, roleOfFile(file), ...all.forAll.map(writtenIn)].find(Boolean) ?? null;
 }
@@ -97,10 +97,10 @@ function nodeIn(all: Templates, file: string, stated = statedRole(all, file)): F
   const used = [...wholes.slice(-1), ...names.filter((name) => !wholes.includes(name))];
   const layers = [
     ...used.map((name) => layerAt(all, name, stated)),
-    ...unclear.map((name) => layerOf(name, null, files.get(name) ?? '')),
+    ...unclear.map((name) => parseLayer(name, null, files.get(name) ?? '')),
   ];
-  const id = stemOf(file);
-  const { hostname, addresses } = factsOf(layerAt(all, file, stated).documents);
+  const id = getFileStem(file);
+  const { hostname, addresses } = getConfigurationFacts(layerAt(all, file, stated).documents);
   return {
     name: hostname === null || isOpenValue(hostname) ? id : hostname,
     id,
@@ -124,7 +124,7 @@ function nodesOfRoles(all: Templates): readonly FormNode[] {
   });
 }
 
-function programOf(files: FormFiles, nodes: readonly FormNode[]): FormProgram {
+function findGeneratorCommand(files: FormFiles, nodes: readonly FormNode[]): FormProgram {
   const command = [...files]
     .filter(([file]) => mark.test(file))
     .map(([file, text]) => (/makefile$/i.test(file) ? makeCommand : justCommand)(text))
@@ -147,13 +147,13 @@ function read(files: FormFiles): FolderForm | null {
     (file) => !file.includes('/') && template.test(file) && isOfTalosText(textOf(file)),
   );
   const forRoles = top.filter((file) => roleOfFile(file) !== null);
-  const named = shared.flatMap((name) => top.filter((file) => stemOf(file) === name));
+  const named = shared.flatMap((name) => top.filter((file) => getFileStem(file) === name));
   const others = top.filter((file) => !forRoles.includes(file) && !named.includes(file));
   const own = others.filter((file) => /^\w[\w.:-]*$/.test(file) && /^ *hostname: *["']?\w/m.test(textOf(file)));
   const rest = others.filter((file) => !own.includes(file));
   const forAll = [...rest.filter((file) => rest.length === 1 && isWhole(textOf(file))), ...named];
   const variables = new Map(
-    [...variablesOf(textOf('.env'))].flatMap(([name, { value }]) =>
+    [...parseVariables(textOf('.env'))].flatMap(([name, { value }]) =>
       isOpenValue(value) ? [] : [[`ENV.${name}`, value] as const],
     ),
   );
@@ -167,7 +167,7 @@ function read(files: FormFiles): FolderForm | null {
   if (nodes.length === 0) return null;
   return {
     nodes,
-    program: programOf(files, nodes),
+    program: findGeneratorCommand(files, nodes),
     mistakes: [],
     notes: [],
     home: (node) => ({

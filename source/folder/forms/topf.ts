@@ -4,7 +4,7 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { NamedValue } from './conditions.ts';
 import { fillTemplate, type Names } from './fill.ts';
 import { type FolderForm, type FormDefinition, type FormFiles, type FormNode, outputPlaceholder } from './form.ts';
-import { type Layer, layerOf, plain, wantedWith, withV } from './layer.ts';
+import { type Layer, parseLayer, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 import { schematicId } from './schematic-id.ts';
 
@@ -30,7 +30,7 @@ function namesFor(prefix: string, value: unknown): readonly (readonly [string, N
   return Object.entries(value).flatMap(([key, one]) => namesFor(`${prefix}.${key}`, one));
 }
 
-function namesOf(main: MainFile, index: number): Names {
+function getNodeVariables(main: MainFile, index: number): Names {
   const [host, role, ip] = ['host', 'role', 'ip'].map((key) => main.at('nodes', index, key));
   return new Map([
     ...namesFor('.ClusterName', main.at('clusterName')),
@@ -49,11 +49,11 @@ function layersIn(files: FormFiles, folder: string, names: Names): readonly Laye
   return [...files]
     .filter(([file]) => file.startsWith(folder) && patch.test(file.slice(folder.length)))
     .toSorted(([one], [other]) => byPath(one, other))
-    .map(([file, text]) => layerOf(file, isTemplate(file) ? fillTemplate(text, names) : plain(text), text));
+    .map(([file, text]) => parseLayer(file, isTemplate(file) ? fillTemplate(text, names) : plain(text), text));
 }
 
 /** The value is either an ID or "@" followed by the path of a schematic file. */
-function schematicOf(files: FormFiles, written: string | null, names: Names): string | null {
+function resolveSchematicId(files: FormFiles, written: string | null, names: Names): string | null {
   if (written === null) return emptySchematic;
   if (!written.startsWith('@')) return written;
   const file = written.slice(1).replace(/^\.\//, '');
@@ -70,14 +70,14 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
   const role = main.text(...path, 'role');
   if (name === null) return null;
   const text = (key: string): string | null => main.text(...path, key) ?? main.text(key);
-  const placeOf = (key: string) => main.place(...path, key) ?? main.place(key);
-  const names = namesOf(main, index);
+  const locate = (key: string) => main.place(...path, key) ?? main.place(key);
+  const names = getNodeVariables(main, index);
   const top = below(main.text('patchesDir') ?? '');
   const layers = ['all', role ?? '', `node/${name}`].flatMap((at) => layersIn(files, `${top}${at}/`, names));
   const base = {
     talos: withV(text('talosVersion')),
     kubernetes: withV(main.text('kubernetesVersion')),
-    schematic: schematicOf(files, text('schematicId'), names),
+    schematic: resolveSchematicId(files, text('schematicId'), names),
   };
   return {
     name,
@@ -88,9 +88,9 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
     wanted: wantedWith(base, layers),
     layers,
     own: {
-      talos: placeOf('talosVersion'),
+      talos: locate('talosVersion'),
       kubernetes: main.place('kubernetesVersion'),
-      schematic: placeOf('schematicId'),
+      schematic: locate('schematicId'),
       hostname: main.place(...path, 'host'),
       clusterName: main.place('clusterName'),
       endpoint: main.place('clusterEndpoint'),
@@ -111,7 +111,7 @@ const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
     }));
 
 /** Without the secrets file, topf would generate new secrets and might store them in clear text. */
-function refusalOf(files: FormFiles, main: MainFile): FolderNote | null {
+function findMissingSecretsNote(files: FormFiles, main: MainFile): FolderNote | null {
   const file = (main.text('secretsPath') ?? 'secrets.yaml').replace(/^\.\//, '');
   const isElsewhere = /^(?:\/|\.\.)/.test(file) || main.text('secretsProvider') !== null;
   if (isElsewhere || files.has(file)) return null;
@@ -136,7 +136,7 @@ export const topf: FormDefinition = {
       program: {
         // Without --confirm, topf would store new secrets if it finds none.
         command: ['topf', '--confirm=true', 'render', '--output', outputPlaceholder],
-        refusal: refusalOf(files, main),
+        refusal: findMissingSecretsNote(files, main),
         addsNothing: true,
       },
       mistakes: main.mistake ? [main.mistake] : [],

@@ -2,12 +2,12 @@ import path from 'node:path';
 import type { AssignedBy, Assignment, PatchAnswers, PatchNodes } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { withLayers } from '../../domain/drift/layers.ts';
 import { firstLabel } from '../../domain/drift/match-nodes.ts';
 import type { GoodFile } from '../list-files.ts';
-import { patchTargetOf } from '../patches.ts';
-import { isRunningNodeCalled, type RunningNode, shortNameOf } from '../running.ts';
+import { parsePatchTarget } from '../patches.ts';
+import { getShortNodeName, isRunningNodeCalled, type RunningNode } from '../running.ts';
 import { withoutSignature } from '../sops.ts';
 import type { PatchCall } from './recipes.ts';
 
@@ -29,7 +29,7 @@ const createMatch = (nodes: PatchNodes, kind: Exclude<AssignedBy['kind'], 'recip
 });
 
 /** Returns the directory names and the file name, without extensions or the word "patch". */
-const stepsOf = (file: string): readonly string[] =>
+const splitPatchPath = (file: string): readonly string[] =>
   file
     .toLowerCase()
     .replace(/(?:\.(?:sops|enc|ya?ml|json|patch))+$/, '')
@@ -47,14 +47,14 @@ const withAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): 
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
-  const { hostname, addresses } = factsOf(documents);
+  const { hostname, addresses } = getConfigurationFacts(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
   if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name))) return createMatch([name], 'hostname');
-  const steps = stepsOf(file).filter((step) => groupCalled(step) === null);
+  const steps = splitPatchPath(file).filter((step) => groupCalled(step) === null);
   const called = nodes.filter((node) => steps.some((step) => isRunningNodeCalled(node, step)));
-  if (called.length === 1) return createMatch(called.map(shortNameOf), 'name');
+  if (called.length === 1) return createMatch(called.map(getShortNodeName), 'name');
   const owners = withAddress(nodes, addresses);
-  if (owners.length === 1) return createMatch(owners.map(shortNameOf), 'address');
+  if (owners.length === 1) return createMatch(owners.map(getShortNodeName), 'address');
   return name === null ? null : createMatch([name], 'hostname');
 }
 
@@ -63,13 +63,13 @@ function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): 
   if (first === 'all' || others.length > 0) return 'all';
   // Without a cluster, a role cannot be expanded into node names.
   if (first && nodes.length === 0) return parts.every((part) => part === first) ? first : 'all';
-  const ofRole = nodes.filter(({ role }) => role === first).map(shortNameOf);
+  const ofRole = nodes.filter(({ role }) => role === first).map(getShortNodeName);
   const names = [...new Set([...ofRole, ...parts.filter((part) => typeof part !== 'string').flat()])];
   return first && names.length === ofRole.length ? first : names;
 }
 
 /** Returns the files that a command argument refers to. If several have that name, the one nearest the top wins. */
-function filesOf(pattern: string, patches: readonly Patch[]): readonly Patch[] {
+function findMatchingPatches(pattern: string, patches: readonly Patch[]): readonly Patch[] {
   const escaped = pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
   const ending = new RegExp(`/${escaped}$`);
   const all = patches.filter((patch) => ending.test(patch.path.replaceAll(path.sep, '/')));
@@ -89,18 +89,18 @@ interface Use {
 function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly RunningNode[]): readonly Use[] {
   const named = call.patches.filter(({ pattern }) => !pattern.includes('*'));
   const own = named
-    .flatMap(({ pattern }) => filesOf(pattern, patches))
+    .flatMap(({ pattern }) => findMatchingPatches(pattern, patches))
     .flatMap((one) => ownNode(one, nodes)?.nodes ?? []);
   const targeted = call.nodes.flatMap((name) =>
     nodes.filter((node) => isRunningNodeCalled(node, name) || node.addresses?.includes(name)),
   );
   // A command that uses one machine's patch is for that machine.
-  const only = [...new Set([...own, ...targeted.map(shortNameOf)])];
+  const only = [...new Set([...own, ...targeted.map(getShortNodeName)])];
   return call.patches.flatMap(({ pattern, role }) => {
     const group = call.role ?? (call.isGenerate ? 'all' : null);
     const stage = role ? 1 : call.isGenerate ? 0 : 2;
     const target = role ?? (only.length > 0 ? only : group);
-    return filesOf(pattern, patches).map(({ file }) => ({ file, call, nodes: target, stage }));
+    return findMatchingPatches(pattern, patches).map(({ file }) => ({ file, call, nodes: target, stage }));
   });
 }
 
@@ -118,7 +118,7 @@ function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): PatchMat
 }
 
 function byLayout(file: string): PatchMatch | null {
-  const target = patchTargetOf(file);
+  const target = parsePatchTarget(file);
   if (!target) return null;
   if (typeof target === 'string') return createMatch(target, 'layout');
   return groupCalled(target.node) ? null : createMatch([target.node], 'layout');
@@ -126,8 +126,8 @@ function byLayout(file: string): PatchMatch | null {
 
 /** A name such as cp1.yaml or hosts/attic.yaml indicates a single machine. */
 const isOfOneMachine = ({ file, documents }: Patch): boolean =>
-  factsOf(documents).addresses.length > 0 ||
-  stepsOf(file).some(
+  getConfigurationFacts(documents).addresses.length > 0 ||
+  splitPatchPath(file).some(
     (step, at, all) =>
       /(?:^|[-_])(?:control[-_]?plane|cp|master|worker|node|w)[-_]?\d+$/.test(step) ||
       (/^(?:nodes?|hosts?|machines)$/.test(all[at - 1] ?? '') && groupCalled(step) === null),
@@ -135,14 +135,14 @@ const isOfOneMachine = ({ file, documents }: Patch): boolean =>
 
 /** Recognises paths such as controlplane.yaml, workers/a.yaml and cp1.yaml. */
 export const roleInPath = (file: string): Role | null =>
-  stepsOf(file)
+  splitPatchPath(file)
     .map((step) => groupCalled(step.replace(/[-_]?\d+$/, '')))
     .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;
 
 function byRole(patch: Patch): PatchMatch | null {
-  const { role } = factsOf(patch.documents);
+  const { role } = getConfigurationFacts(patch.documents);
   if (role) return createMatch(role, 'type');
-  const named = stepsOf(patch.file).flatMap((step) => groupCalled(step) ?? []);
+  const named = splitPatchPath(patch.file).flatMap((step) => groupCalled(step) ?? []);
   const group = named.find((one) => one !== 'all') ?? named[0];
   return group ? createMatch(group, 'name') : null;
 }
@@ -158,17 +158,17 @@ function byNodes({ documents }: Patch, { nodes, running }: Evidence): PatchMatch
   if (!first || documents.length === 0) return null;
   if (having.length === nodes.length) return createMatch('all', 'nodes');
   const isRole = nodes.every((node) => having.includes(node) === (node.role === first.role));
-  return createMatch(isRole && first.role ? first.role : having.map(shortNameOf), 'nodes');
+  return createMatch(isRole && first.role ? first.role : having.map(getShortNodeName), 'nodes');
 }
 
 function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
-  const name = `-${stepsOf(file).join('-').replaceAll('_', '-')}-`;
-  const called = nodes.map(shortNameOf).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
+  const name = `-${splitPatchPath(file).join('-').replaceAll('_', '-')}-`;
+  const called = nodes.map(getShortNodeName).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
   return called.length > 0 ? createMatch(called, 'similar name') : null;
 }
 
 function matchByRoleWord({ file }: Patch): PatchMatch {
-  const words = stepsOf(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
+  const words = splitPatchPath(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
   const group = words.map(groupCalled).find((one) => one !== null);
   return group ? createMatch(group, 'similar name') : createMatch('all', 'nothing');
 }

@@ -21,17 +21,17 @@ export async function readBeside(
   const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
   const matches = matchNodes(whole.entries, nodes).entries;
   const hasOwn = known.some((one) => typeof one.nodes !== 'string');
-  const nodeOf = new Map<FolderConfiguration, (typeof nodes)[number] | undefined>();
+  const nodeByEntry = new Map<FolderConfiguration, (typeof nodes)[number] | undefined>();
   for (const entry of whole.entries) {
     const own = nodes.filter(({ address }) => matches[address] === entry);
     const isShared = hasOwn && own.length > 1 && entry.hostname === null;
-    if (isShared) for (const node of own) nodeOf.set({ ...entry, addresses: [node.address] }, node);
-    else nodeOf.set(entry, own.length === 1 ? own[0] : undefined);
+    if (isShared) for (const node of own) nodeByEntry.set({ ...entry, addresses: [node.address] }, node);
+    else nodeByEntry.set(entry, own.length === 1 ? own[0] : undefined);
   }
-  return withPatchesBeside({ ...whole, entries: [...nodeOf.keys()] }, files, unlisted, (file, entry) => {
+  return withPatchesBeside({ ...whole, entries: [...nodeByEntry.keys()] }, files, unlisted, (file, entry) => {
     const wanted = known.find((one) => one.file === file)?.nodes;
     if (typeof wanted === 'string') return wanted === 'all' || wanted === entry.role;
-    const node = nodeOf.get(entry);
+    const node = nodeByEntry.get(entry);
     return node && wanted?.some((name) => isRunningNodeCalled(node, name));
   });
 }

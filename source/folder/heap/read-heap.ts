@@ -2,10 +2,10 @@ import path from 'node:path';
 import { type Assignment, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
-import { mayHavePatches, type PatchFile, patchTargetOf } from '../patches.ts';
+import { mayHavePatches, type PatchFile, parsePatchTarget } from '../patches.ts';
 import { brokenSecrets, decryptCommand, hasSecrets, plainFolder, withProblem } from '../plain.ts';
 import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
 import type { RunningCluster } from '../running.ts';
@@ -32,7 +32,7 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
   return files
     .filter((one) => !whole.some(({ file }) => file === one.file) && one !== brokenSecrets(files))
     .filter((one) =>
-      isGood(one) ? one.documents.some(isPatchDocument) : one.isLikely || patchTargetOf(one.file) !== undefined,
+      isGood(one) ? one.documents.some(isPatchDocument) : one.isLikely || parsePatchTarget(one.file) !== undefined,
     );
 }
 
@@ -46,7 +46,7 @@ export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'readFromNod
 /** If a patch's nodes are only guessed, this assigns it to all nodes that fit its machine.type. */
 export function widened(one: Assignment, patches: readonly Pick<PatchFile, 'file' | 'documents'>[]): Assignment {
   if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
-  const { role } = factsOf(patches.find(({ file }) => file === one.file)?.documents ?? []);
+  const { role } = getConfigurationFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
 
@@ -104,7 +104,7 @@ export async function readPatchFolder(
   const { entries } = wholeConfigurations(files);
   if (!plain?.patches.length && entries.some(({ problem }) => problem === undefined)) return null;
   const patchFiles = [...patchesAmong(files), ...(await otherPatches(folder, signal))];
-  const isStandard = patchFiles.every(({ file }) => patchTargetOf(file) && /\.ya?ml$/i.test(file));
+  const isStandard = patchFiles.every(({ file }) => parsePatchTarget(file) && /\.ya?ml$/i.test(file));
   if (!patchFiles.some(isGood)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
   if (plain && isStandard && Object.keys(options.answers).length === 0) return plain;
 

@@ -79,7 +79,7 @@ function commandsIn(text: string): readonly { readonly line: number; readonly te
 const patchFlag = /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
 
 /** Drops unknown directories from the path. Returns null if the file name is unknown, as in a loop over nodes. */
-function patternOf(argument: string): string | null {
+function toPathGlob(argument: string): string | null {
   const steps = argument.split('/');
   const known = steps.slice(steps.findLastIndex((step) => step.includes(unknown) || /^\.*$/.test(step)) + 1);
   return known.length === 0 || known[0]?.startsWith('*') ? null : known.join('/');
@@ -99,7 +99,7 @@ export function patchCallsIn(file: string, text: string): readonly PatchCall[] {
     if (!/patch|talosctl/i.test(written) || /\bkubectl\b/.test(written)) return [];
     const command = expand(withoutLoops(written, variables), variables).replace(/["']/g, '');
     const patches = [...command.matchAll(patchFlag)].flatMap(([, flag, argument = '']): readonly PatchArgument[] => {
-      const pattern = patternOf(argument);
+      const pattern = toPathGlob(argument);
       const role = flag === '-worker' ? 'worker' : 'controlplane';
       return pattern === null ? [] : [{ pattern, role: flag ? role : null }];
     });

@@ -11,7 +11,7 @@ import { createNewConfigurations, type NewConfigurations } from '../../state/app
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/runner.ts';
 import { runProgram } from '../../talosctl/child.ts';
-import { type FolderOpener, publicKeyOf, runningCluster } from '../drift/drift.ts';
+import { type FolderOpener, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { configurationFromEdit, editFileFor } from './edit-configuration.ts';
@@ -48,7 +48,7 @@ export function openConfigurations(
     surveyStore,
     client,
     channel,
-    publicKeyOf,
+    publicKeyOf: getCertificatePublicKey,
     releases,
     checkText: createCheck({
       run: runProgram,

@@ -16,7 +16,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { baseOf, readEdit, runEditSession } from './edit-session.ts';
+import { hashEditBase, readEdit, runEditSession } from './edit-session.ts';
 
 /** Holds the configuration that an edit starts from. */
 interface Start {
@@ -69,7 +69,7 @@ export async function configurationFromEdit(
   if ('problem' in edit) return { problem: `${shown}: ${edit.problem}` };
   const now = editable(keptText);
   if ('reason' in now) return { problem: `the node's configuration cannot be read: ${now.reason}` };
-  if (edit.base !== baseOf(now.text)) {
+  if (edit.base !== hashEditBase(now.text)) {
     return { problem: "the node's configuration has changed since this edit began: edit it again" };
   }
   const result = withSecrets(edit.text, now.secrets);

@@ -24,7 +24,7 @@ interface Edit {
 }
 
 /** The hash shows whether a node's configuration is still the one that an edit started from. It excludes secrets. */
-export const baseOf = (editableText: string): string =>
+export const hashEditBase = (editableText: string): string =>
   createHash('sha256').update(editableText).digest('hex').slice(0, 16);
 
 /** This line is saved in unfinished edits, so its format must not change. */
@@ -118,7 +118,7 @@ interface Turn {
 
 /** An unfinished edit is resumed, unless the configuration has changed since. In that case it is archived. */
 async function firstTurn({ file, start, now, homeDirectory }: EditSession): Promise<Turn> {
-  const base = baseOf(start);
+  const base = hashEditBase(start);
   const fresh = { text: start, base, begunAt: now() };
   const before = await readEdit(file);
   if (before === null) return { edit: fresh, mistakes: [], notes: [] };
@@ -156,7 +156,7 @@ function findStopReason(text: string, problem: string | null, turn: Turn, sessio
 }
 
 /** Saving an empty file discards the edit, unless there were errors to correct. */
-function remainderOf(text: string, { edit, mistakes }: Turn, { start }: EditSession): string {
+function getTextToSave(text: string, { edit, mistakes }: Turn, { start }: EditSession): string {
   if (text.trim() !== '') return text;
   return mistakes.length > 0 ? edit.text : start;
 }
@@ -187,7 +187,7 @@ async function takeTurn(turn: Turn, session: EditSession): Promise<Turn | EditRe
   const text = saved?.text ?? '';
   const stopReason = findStopReason(text, problem, turn, session);
   if (stopReason !== null) {
-    return stop(stopReason, { ...turn, edit: { ...turn.edit, text: remainderOf(text, turn, session) } }, session);
+    return stop(stopReason, { ...turn, edit: { ...turn.edit, text: getTextToSave(text, turn, session) } }, session);
   }
   const next = { edit: { ...turn.edit, text }, mistakes: await check(text), notes: [] };
   if (next.mistakes.length > 0) return next;

@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import { checkContext, createContextList, type ResolvedContext } from '../../state/contexts/context-list.ts';
 import { createClient } from '../../talosctl/client.ts';
@@ -27,7 +27,7 @@ async function probeContext(access: ContextAccess, signal: AbortSignal): Promise
   const { settings } = await withAddresses({ ...access, remembered: {} });
   const runner = transport.open(settings.talosctlPath);
   try {
-    const nodes = startNodes(settings).nodes.map(hostOf);
+    const nodes = startNodes(settings).nodes.map(toCanonicalHost);
     return await checkContext(createClient(runner), { endpoints: settings.endpoints, nodes }, signal);
   } finally {
     await runner.stop();
@@ -47,7 +47,7 @@ const unread = (name: string): ContextEntry => ({
   check: { kind: 'checking' },
 });
 
-const factsOf = ({ endpoints, nodes, certificateNotAfter, production, readOnly }: Settings) => ({
+const pickContextFacts = ({ endpoints, nodes, certificateNotAfter, production, readOnly }: Settings) => ({
   endpoints,
   nodes,
   certificateNotAfter,
@@ -59,7 +59,7 @@ async function findContext(entry: ContextEntry, others: OtherContexts): Promise<
   try {
     const access = await others.look(entry.name);
     const reason = findCheckBlocker(access);
-    const facts = { ...entry, ...factsOf(access.settings) };
+    const facts = { ...entry, ...pickContextFacts(access.settings) };
     if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', why: reason } }, ask: null };
     return { entry: facts, ask: (signal) => probeContext(access, signal) };
   } catch (error) {
@@ -83,7 +83,7 @@ export function openContexts(
       const isThere = isOnJumpHost(settings);
       const reason = 'its talosconfig is on the jump host; open it to see';
       return (talosconfig?.contextNames ?? []).map((name) => {
-        if (name === context) return { ...unread(name), isCurrent: true, ...factsOf(settings) };
+        if (name === context) return { ...unread(name), isCurrent: true, ...pickContextFacts(settings) };
         return isThere ? { ...unread(name), check: { kind: 'unknown', why: reason } } : unread(name);
       });
     },

@@ -3,7 +3,7 @@ import { changedIn } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
-import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
@@ -27,7 +27,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     const comparison = store.getState().nodes[node.address];
     const hasNewForm = comparison?.kind === 'compared' && !comparison.oldForm;
     const isReady = lastValue(node.facts.machineStatus)?.ready === true;
-    return boot !== undefined && boot !== bootMarkerOf(node) && isReady && hasNewForm;
+    return boot !== undefined && boot !== getBootMarker(node) && isReady && hasNewForm;
   }
 
   async function check(): Promise<void> {
@@ -47,7 +47,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
       const text = verdict.lines.slice(0, 4).map((line) => sanitizeLine(line).trim());
       const proof = { text: text.join('; '), isSame: verdict.exitCode === 0 };
       store.setState({ proofs: [...(store.getState().proofs ?? []), proof] });
-    } else open.set(nodeName(node), bootMarkerOf(node));
+    } else open.set(nodeName(node), getBootMarker(node));
     return check();
   }
 
@@ -56,7 +56,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     expect(names: readonly string[]) {
       const nodes = selectNodes(engine.store.getState().nodes);
       for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
-        open.set(nodeName(node), bootMarkerOf(node));
+        open.set(nodeName(node), getBootMarker(node));
       }
     },
   };

@@ -13,7 +13,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { folderOptions, publicKeyOf, runningCluster } from '../drift/drift.ts';
+import { folderOptions, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { keepDerived } from './derived.ts';
@@ -21,7 +21,7 @@ import { keepDerived } from './derived.ts';
 const nobody = { problem: 'no machine was contacted' };
 
 /** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
-async function placeOf(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
+async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openFolder({ ...folderOptions(setup, false), trust });
   const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
@@ -44,10 +44,10 @@ async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord
   ).values;
 }
 
-async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines> {
+async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<Machines> {
   const state = engine.store.getState();
   const records = selectNodes(state.nodes);
-  const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+  const getVersion = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
   const security = await readSecurity(engine, records, signal);
   return {
     ...runningCluster(state, engine),
@@ -56,12 +56,12 @@ async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines
       // Talos omits the field if it is false.
       return {
         ...matchedNode(node),
-        version: versionOf(node),
+        version: getVersion(node),
         bootsWithUki: own ? own.bootedWithUki === true : undefined,
       };
     }),
     unread: records
-      .filter((node) => versionOf(node) === null)
+      .filter((node) => getVersion(node) === null)
       .map((node) => `${nodeName(node)}: ${node.contact.error?.message ?? 'its Talos version is unknown'}`),
   };
 }
@@ -77,7 +77,7 @@ function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omi
   return {
     run: runProgram,
     signal,
-    publicKeyOf,
+    publicKeyOf: getCertificatePublicKey,
     talosctlFor(talos) {
       const { path, minor } = programFor(talos, programs);
       return minor === null ? program : { file: path, leadingArguments: [], environment: {} };
@@ -127,11 +127,11 @@ export async function openConversion(
 ): Promise<OpenConversion> {
   const { signal } = new AbortController();
   const tools = toolsFor(setup, signal);
-  const folder = known ?? (await placeOf(setup, signal));
+  const folder = known ?? (await findFolderPath(setup, signal));
   const users: Machines =
     'version' in machines
       ? { nodes: machines, ask: async () => nobody, unread: [] }
-      : await machinesOf(machines, signal);
+      : await readConversionMachines(machines, signal);
   const { nodes } = users;
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
   const source = await readSourceFolder(folder, {

@@ -4,10 +4,10 @@ import path from 'node:path';
 import * as z from 'zod';
 import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
 import { comparedTypes, type DerivedResource, derivedFrom } from '../../domain/convert/derived.ts';
-import { keptOf } from '../../domain/drift/node-drift.ts';
+import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
-import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
+import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { Engine } from '../engine.ts';
 
@@ -25,14 +25,14 @@ const recordSchema = z.object({
 });
 export type DerivedRecord = z.infer<typeof recordSchema>;
 
-const fileOf = (stateFolder: string, node: NodeRecord): string | null => {
+const getBaselinePath = (stateFolder: string, node: NodeRecord): string | null => {
   const id = lastValue(node.facts.identity);
   return id && path.join(stateFolder, 'before-convert', `${id.replace(/[^\w-]/g, '_')}.json`);
 };
 
 /** Returns null if there is no readable baseline. */
-export async function recordOf(stateFolder: string, node: NodeRecord): Promise<DerivedRecord | null> {
-  const file = fileOf(stateFolder, node);
+export async function readBaseline(stateFolder: string, node: NodeRecord): Promise<DerivedRecord | null> {
+  const file = getBaselinePath(stateFolder, node);
   try {
     return file === null ? null : recordSchema.parse(JSON.parse(await readFile(file, 'utf8')));
   } catch {
@@ -42,7 +42,7 @@ export async function recordOf(stateFolder: string, node: NodeRecord): Promise<D
 
 type NodeReader = Pick<Engine, 'feed' | 'client'>;
 
-const failureOf = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
+const getNodeFailure = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
   errors.get(address) ?? endpointFailure;
 
 export interface DerivedReading extends Pick<DerivedRecord, 'configuration' | 'derived'> {
@@ -75,19 +75,19 @@ export async function readDerived(
     good = good.filter((address) => {
       const value = reading.values.get(address);
       // Older Talos versions do not know all resource types.
-      const isUnknown = failureOf(reading, address)?.kind === 'unimplemented';
+      const isUnknown = getNodeFailure(reading, address)?.kind === 'unimplemented';
       const now = isUnknown ? results.get(address) : value === undefined ? null : change(address, value);
-      results.set(address, now ?? { problem: failureOf(reading, address)?.message ?? 'not responding' });
+      results.set(address, now ?? { problem: getNodeFailure(reading, address)?.message ?? 'not responding' });
       return now != null && !('problem' in now);
     });
   }
 
   keep(await feed.readFromNodes(good, client.readConfigurations, { signal }), (_, there) => {
-    const kept = keptOf(there);
+    const kept = getPersistedDocuments(there);
     if (!kept) return null;
-    const configuration = digestOf(kept);
+    const configuration = computeConfigDigest(kept);
     // The state derived from a trial configuration says nothing about the persistent one.
-    const isPending = there.active?.documents && digestOf(there.active.documents) !== configuration;
+    const isPending = there.active?.documents && computeConfigDigest(there.active.documents) !== configuration;
     return isPending
       ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
       : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
@@ -118,12 +118,12 @@ export async function keepDerived(
   stateFolder: string,
   nodes: readonly NodeRecord[],
 ): Promise<ReadonlyMap<string, string>> {
-  const records = await Promise.all(nodes.map((node) => recordOf(stateFolder, node)));
-  const open = nodes.filter((node, at) => records[at]?.boot !== (bootMarkerOf(node) ?? ''));
+  const records = await Promise.all(nodes.map((node) => readBaseline(stateFolder, node)));
+  const open = nodes.filter((node, at) => records[at]?.boot !== (getBootMarker(node) ?? ''));
   const now = await readDerived(engine, open);
   const failed = new Map<string, string>();
   for (const node of open) {
-    const [file, boot, own] = [fileOf(stateFolder, node), bootMarkerOf(node), now.get(node.address)];
+    const [file, boot, own] = [getBaselinePath(stateFolder, node), getBootMarker(node), now.get(node.address)];
     if (file === null || boot === null || !own || 'problem' in own) {
       failed.set(node.address, own && 'problem' in own ? own.problem : 'not responding');
       continue;

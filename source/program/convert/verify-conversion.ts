@@ -1,11 +1,11 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { changesOf } from '../../domain/convert/derived.ts';
-import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { diffDerivedValues } from '../../domain/convert/derived.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import type { Engine } from '../engine.ts';
-import { type DerivedReading, type DerivedRecord, keepDerived, readDerived, recordOf } from './derived.ts';
+import { type DerivedReading, type DerivedRecord, keepDerived, readBaseline, readDerived } from './derived.ts';
 
 interface Verdict {
   readonly lines: readonly string[];
@@ -38,7 +38,7 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
       : boot === before.boot || isNewer
         ? `not rebooted with its new configuration yet, so it cannot be verified: ${talosTuiLine('reboot', name)}`
         : null;
-  const changes = changesOf(before.derived, now.derived);
+  const changes = diffDerivedValues(before.derived, now.derived);
   const isProof = next === null;
   if (changes.length === 0) {
     const message = 'rebooted with its new configuration, and behaves as before';
@@ -57,7 +57,7 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
 /** Compares the state that Talos derives from a node's configuration with the state before the conversion. */
 export async function verifyNode(engine: Engine, stateFolder: string, node: NodeRecord): Promise<Verdict> {
   const name = nodeName(node);
-  const before = await recordOf(stateFolder, node);
+  const before = await readBaseline(stateFolder, node);
   const unread = (reason: string): Verdict => ({ lines: [`${name}: ${reason}`], exitCode: exitCodes.nothingRead });
   if (!before) {
     const reason = await keepNow(engine, stateFolder, node);
@@ -66,7 +66,7 @@ export async function verifyNode(engine: Engine, stateFolder: string, node: Node
   }
   const now = (await readDerived(engine, [node])).get(node.address) ?? { problem: 'not responding' };
   if ('problem' in now) return unread(now.problem);
-  const boot = bootMarkerOf(node);
+  const boot = getBootMarker(node);
   return boot === null ? unread('unknown whether it has rebooted') : judge(name, before, now, boot);
 }
 

@@ -1,6 +1,6 @@
 import { userPlaces } from '../../config/paths.ts';
 import { readTextFile } from '../../config/read-file.ts';
-import { authorityOf } from '../../config/talosconfig.ts';
+import { getContextCa } from '../../config/talosconfig.ts';
 import { findSecrets, findSecretsFrom } from '../../folder/find-secrets.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
@@ -14,7 +14,7 @@ export interface ClusterSecretsInfo {
 }
 
 /** Finds the secrets in the user's folder of machine configurations. Returns null if there are none. */
-export async function findSecretsOf({
+export async function findClusterSecrets({
   settings,
   practiceConfiguration,
 }: ClusterSetup): Promise<ClusterSecretsInfo | null> {
@@ -23,7 +23,7 @@ export async function findSecretsOf({
   if (secrets === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
-  const authority = file && 'text' in file && talosconfig ? authorityOf(file.text, talosconfig.contextName) : null;
+  const authority = file && 'text' in file && talosconfig ? getContextCa(file.text, talosconfig.contextName) : null;
   const isKnown = authority !== null && secrets.authority !== null;
   return { path: secrets.path, isOfCluster: isKnown ? authority === secrets.authority : null };
 }

@@ -76,7 +76,7 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
 }
 
 /** Returns the folder that was named or found, or else a new one in the working directory. */
-async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
+async function resolveDeployFolder({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
   const { workingDirectory } = userPlaces();
@@ -166,12 +166,12 @@ export async function openDeployment(
   const reach = await reachMachines(setup);
   const { program } = reach;
   const isPractice = setup.faults !== null;
-  const folder = await folderOf(setup);
+  const folder = await resolveDeployFolder(setup);
   const records = openDeployRecords(stateFolder, folder);
   const audit = openAudit(stateFolder);
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
-  const toolsOf = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
+  const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
   // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
   let running: DiscoveredCluster | null | undefined;
   const joining = joinable(setup, program, folder).catch(() => null);
@@ -207,7 +207,7 @@ export async function openDeployment(
         choices,
         machines,
         files,
-        tools: toolsOf(signal),
+        tools: createTools(signal),
       };
       return explainingFiles(folder, () => (prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options)));
     },
@@ -215,8 +215,8 @@ export async function openDeployment(
       const joined = (joins ?? unfinished?.isAddition) ? await joining : null;
       const checked = whenFitting(machine, joined, use);
       return prepared
-        ? prepared.withConfiguration(machine, toolsOf(signal), checked)
-        : withRendered(folder, machine, toolsOf(signal), checked, joined?.configuration);
+        ? prepared.withConfiguration(machine, createTools(signal), checked)
+        : withRendered(folder, machine, createTools(signal), checked, joined?.configuration);
     },
     note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
     save: records.save,

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.ts';
-import { type BareMachine, dataOn, diskText, markOf } from '../../domain/deploy/machine.ts';
+import { type BareMachine, dataOn, diskText, getDiskIdentifier } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { nodePatches, writeFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
@@ -37,7 +37,7 @@ function recordedMachines(choices: DeployChoices, machines: readonly BareMachine
     const diskLabel = disk
       ? `${diskText(disk)}${data === null ? '' : ` (${data})`}`
       : (id ?? 'the disk that its configuration chooses');
-    const diskMark = disk ? markOf(disk, disks).value : null;
+    const diskMark = disk ? getDiskIdentifier(disk, disks).value : null;
     return { address, hostname, role, disk: diskLabel, diskMark, configuredAt: null, isLeftOut: false };
   });
 }

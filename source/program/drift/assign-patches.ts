@@ -1,4 +1,4 @@
-import { patchAnswersOf, reassigned } from '../../domain/drift/assignment.ts';
+import { reassigned, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { OpenFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -28,7 +28,7 @@ export function patchQuestion(
       const { proposal } = store.getState();
       if (!proposal) return 'nothing to save';
       try {
-        const file = await (await open()).assign(proposal.folder, patchAnswersOf(proposal.patches));
+        const file = await (await open()).assign(proposal.folder, toNodesByPatch(proposal.patches));
         void reader.read();
         return sanitizeLine(`saved in ${file}`);
       } catch (error) {

@@ -36,7 +36,7 @@ interface Line {
   readonly machines: Set<string>;
 }
 
-const keyOf = ({ file, line }: FolderPlace): string => `${file}:${line}`;
+const getLocationKey = ({ file, line }: FolderPlace): string => `${file}:${line}`;
 
 function linesBehind(machines: readonly Machine[], written: WrittenIn): readonly Line[] {
   const lines = new Map<string, Line>();
@@ -45,7 +45,7 @@ function linesBehind(machines: readonly Machine[], written: WrittenIn): readonly
       const versions = leftBehind(difference);
       const place = versions && written.place(address, comparison.file, difference);
       if (!place) continue;
-      const key = `${keyOf(place)} ${versions.to}`;
+      const key = `${getLocationKey(place)} ${versions.to}`;
       const line = lines.get(key) ?? { place, difference, ...versions, machines: new Set<string>() };
       line.machines.add(address);
       lines.set(key, line);
@@ -62,7 +62,7 @@ function isShared(line: Line, folder: string, machines: readonly Machine[], writ
     const isWhole = machines.some((one) => path.join(folder, one.comparison.file) === line.place.file);
     if (isWhole && path.join(folder, file) !== line.place.file) return false;
     const place = written.place(address, file, line.difference);
-    return place !== null && keyOf(place) === keyOf(line.place);
+    return place !== null && getLocationKey(place) === getLocationKey(line.place);
   });
 }
 

@@ -3,12 +3,12 @@ import { createPatchAnswerStore } from '../../config/patch-answers.ts';
 import { userPlaces } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { PatchAnswers } from '../../domain/drift/assignment.ts';
-import { keptOf } from '../../domain/drift/node-drift.ts';
+import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { FolderOptions, OpenFolder } from '../../folder/open-folder.ts';
-import { type NodeConfigReport, type RunningCluster, shortNameOf } from '../../folder/running.ts';
+import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, matchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
@@ -42,7 +42,7 @@ export function folderOptions(
   };
 }
 
-export function publicKeyOf(pem: string): string | null {
+export function getCertificatePublicKey(pem: string): string | null {
   try {
     return new X509Certificate(pem).publicKey.export({ format: 'der', type: 'spki' }).toString('hex');
   } catch {
@@ -69,7 +69,7 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
       signal,
     });
     const configurations = values.get(address);
-    const documents = configurations && keptOf(configurations);
+    const documents = configurations && getPersistedDocuments(configurations);
     if (!documents) {
       return {
         problem: errors.get(address)?.message ?? endpointFailure?.message ?? 'it has no configuration',
@@ -87,7 +87,9 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
         findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
       if (addresses.length === 0) return new Map();
       const { values } = await feed.readFromNodes(addresses, client.readConfigurations, { signal });
-      return new Map([...values].map(([address, configurations]) => [address, keptOf(configurations) ?? []]));
+      return new Map(
+        [...values].map(([address, configurations]) => [address, getPersistedDocuments(configurations) ?? []]),
+      );
     },
     async ask(signal) {
       const forbidden = findConfigReadBlocker(state);
@@ -112,7 +114,7 @@ export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
   return {
     patches: reading.assignments.patches,
-    nodes: cluster.nodes.map(shortNameOf),
+    nodes: cluster.nodes.map(getShortNodeName),
     save: (answers: PatchAnswers) => folder.assign(reading.path, answers),
   };
 }
@@ -142,7 +144,7 @@ export function openDrift(
     cluster,
     client,
     channel,
-    publicKeyOf,
+    publicKeyOf: getCertificatePublicKey,
     folder: {
       read: async (state, signal) => (await open()).read(runningCluster(state, engine), signal),
       watch: watchFolder,

@@ -14,7 +14,7 @@ const download: Download = async (...request) =>
   (await import('../releases/download.ts')).downloader(process.env, factoryTimeoutMs)(...request);
 
 /** Returns the configured Image Factory. A practice cluster has its own, which makes no network requests. */
-export const imageFactoryOf = ({
+export const getImageFactory = ({
   settings,
   practiceFactory,
 }: Pick<ClusterSetup, 'settings' | 'practiceFactory'>): ImageFactory => ({

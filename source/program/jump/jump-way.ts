@@ -10,14 +10,14 @@ import { createLink, type SshLink } from '../../jump/link.ts';
 import { createRunnerThere } from '../../jump/runner-there.ts';
 import { workerLine } from '../../jump/scripts.ts';
 import { startThere } from '../../jump/session.ts';
-import { inputFileOf, talosconfigOf } from '../../jump/step-scripts.ts';
+import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
 import { bringingFiles, heldByLink } from '../../jump/through-the-link.ts';
 import { createWorkers, type Workers } from '../../jump/workers.ts';
 import { buildArguments } from '../../talosctl/commands.ts';
 import { guardFolder } from '../../talosctl/guard.ts';
 import { fileArgument } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
-import { environmentOf, stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
+import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../way.ts';
 
 /** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
 const maxSocketFolderLength = 60;
@@ -76,7 +76,7 @@ const nameOfStep = (): string => randomBytes(8).toString('hex');
 function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { sshTarget } = link;
   const jump = { mode: 'remote', ssh: buildSshArguments(sshTarget) } as const;
-  const own = { ...talosIdentityOf(settings), jump };
+  const own = { ...getTalosIdentity(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
   const identity = liesThere ? own : { ...own, ...sent };
   const shared = createWorkers(() => startThere(sshTarget, workerLine), sessionsKept);
@@ -94,9 +94,9 @@ function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boo
     },
     step(program, command, target) {
       const step = nameOfStep();
-      const known = liesThere ? own : { ...own, talosconfig: talosconfigOf(step) };
-      const { hasInput = false } = stepInputOf(command);
-      const words = command.map((word) => (word === fileArgument ? inputFileOf(step) : word));
+      const known = liesThere ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
+      const { hasInput = false } = getStepInputOption(command);
+      const words = command.map((word) => (word === fileArgument ? getStepInputPath(step) : word));
       return carriedBy({
         mode: 'remote',
         sshTarget,
@@ -129,7 +129,7 @@ const buildSshArguments = ({ host: { destination, port } }: SshTarget): readonly
 async function createForwardTransport(settings: Settings, link: SshLink): Promise<Transport> {
   const { sshTarget } = link;
   const identity = {
-    ...talosIdentityOf(settings),
+    ...getTalosIdentity(settings),
     jump: { mode: 'forward', ssh: buildSshArguments(sshTarget) },
   } as const;
   const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
@@ -140,7 +140,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
       const program = {
         file,
         leadingArguments: [],
-        environment: { ...environmentOf(settings), ...proxy.environment },
+        environment: { ...getTalosctlEnvironment(settings), ...proxy.environment },
       };
       return heldByLink(createProcessRunner(program, identity), link, null);
     },
@@ -150,7 +150,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
         sshTarget,
         program,
         arguments: buildArguments(command, target, identity),
-        ...stepInputOf(command),
+        ...getStepInputOption(command),
       }),
     dial: (to) => dialThrough(sshTarget, to),
     link: {

@@ -35,7 +35,7 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
   const files = kubeconfigFiles(engine);
   const places = userPlaces();
   const { workingDirectory, homeDirectory } = places;
-  const requestOf = ({ typed, ...wishes }: KubeconfigWanted) => ({
+  const toRequest = ({ typed, ...wishes }: KubeconfigWanted) => ({
     ...wishes,
     path: expandPath(typed.trim(), workingDirectory, homeDirectory),
   });
@@ -52,8 +52,8 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
       const own = path.join(folder, `kubeconfig-${name}`);
       return { merge: shownPath(merge, homeDirectory), own: shownPath(own, homeDirectory) };
     },
-    open: (wanted) => void files.open().then(() => files.look(requestOf(wanted))),
-    look: (wanted) => void files.look(requestOf(wanted)),
+    open: (wanted) => void files.open().then(() => files.look(toRequest(wanted))),
+    look: (wanted) => void files.look(toRequest(wanted)),
     write: files.write,
     close: files.close,
   };

@@ -11,7 +11,7 @@ import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { Demo, ProgramOptions } from '../program-options.ts';
 import { createLocalTransport } from '../way.ts';
-import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
+import { createFaultControls, openWorld, type PracticeWorld } from './practice.ts';
 import { recordPracticeNight } from './practice-night.ts';
 
 /** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
@@ -76,7 +76,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: P
       ownTalosconfig: practice.talosconfigPath,
       settleAgain: () => settle(wanted, places, world, context),
       beforeKubernetes: openApi,
-      faults: faultsOf(practice),
+      faults: createFaultControls(practice),
       stateFolder,
       practiceFingerprint: practice.fingerprint,
       // The user's own folder wins. config.json is ignored here, so such a folder must come from a flag.

@@ -71,7 +71,7 @@ const snapshot = z.object(
   'a snapshot object',
 );
 
-function placeOf(path: readonly PropertyKey[]): string {
+function formatJsonPath(path: readonly PropertyKey[]): string {
   const text = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`)).join('');
   return text.replace(/^\./, '') || 'the file';
 }
@@ -83,7 +83,7 @@ function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
 function describeSchemaIssues(issues: readonly z.core.$ZodIssue[], value: unknown): readonly string[] {
   const lines = issues.map(({ path, message }) => {
     const found = valueAt(value, path);
-    return `${placeOf(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
+    return `${formatJsonPath(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
   });
   return limitLines(lines, maxErrorsListed);
 }

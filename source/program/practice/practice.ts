@@ -63,7 +63,7 @@ interface OpenPractice {
   readonly openApi: () => Promise<void>;
 }
 
-async function scenarioOf(demo: Demo): Promise<Scenario> {
+async function buildScenario(demo: Demo): Promise<Scenario> {
   if (typeof demo === 'string') return withHashedSchematics(scenarios[demo](Date.now()));
   return ownScenario(await readOwnCluster(demo.snapshot), Date.now());
 }
@@ -113,7 +113,7 @@ export interface PracticeWorld {
 }
 
 /** @throws AppError for an unknown fault, with a suggestion or a pointer to the full list */
-function faultOf(text: string): Fault {
+function parseFaultArgument(text: string): Fault {
   const [name = ''] = text.split(':');
   if (faultNames.some((one) => one === name)) return parseFault(text);
   const meant = didYouMean(name, faultNames);
@@ -127,12 +127,12 @@ function faultOf(text: string): Fault {
  * @throws AppError `configuration` for an unknown fault or an unusable snapshot
  */
 export async function openWorld(demo: Demo, faults: readonly string[]): Promise<PracticeWorld> {
-  const own = await scenarioOf(demo);
+  const own = await buildScenario(demo);
   const { clusterName: first } = own;
   // Machines without a cluster have no talosconfig yet.
   const others = own.bare ? [] : neighbours(Date.now()).filter(({ clusterName }) => clusterName !== first);
   const all = [own, ...others];
-  const opened = new Map([[first, openScenario(own, faults.map(faultOf), others)]]);
+  const opened = new Map([[first, openScenario(own, faults.map(parseFaultArgument), others)]]);
   let isRemoved = false;
   return {
     first,
@@ -165,7 +165,7 @@ async function startApi({ directory }: Practice): Promise<KubernetesApi | null> 
 }
 
 /** Lets the screen list and toggle faults. A fault that affects one node applies to the selected node. */
-export function faultsOf(practice: Practice): Faults {
+export function createFaultControls(practice: Practice): Faults {
   const at = (name: Fault['name'], address: string): Fault => ({
     name,
     node: isOfCluster(name) ? null : address,

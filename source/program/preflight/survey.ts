@@ -10,7 +10,7 @@ import { dialled, type Transport } from '../way.ts';
 import { createPastReader } from './read-past.ts';
 
 /** Lists the default talosctl and any that are configured for a specific minor version. */
-function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {
+function listTalosctlPrograms({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {
   const perMinor = Object.entries(talosctlPerMinor).map(([minor, path]) => ({ path, minor }));
   return [{ path: talosctlPath, minor: null }, ...perMinor];
 }
@@ -32,7 +32,7 @@ export function openSurvey(options: OpenSurveyOptions): {
 } {
   const { settings, transport, opened, beforeKubernetes, cluster, channel } = options;
   const { client, readProgramVersion } = opened;
-  const surveyStore = createSurveyStore(programsOf(settings));
+  const surveyStore = createSurveyStore(listTalosctlPrograms(settings));
   const readKubeconfig: typeof client.readKubeconfig = async (node, transport, via) => {
     await beforeKubernetes();
     return client.readKubeconfig(node, transport, via);

@@ -1,4 +1,4 @@
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import { certificateText } from '../../domain/age.ts';
 import { bytesText } from '../../domain/bytes.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
@@ -10,7 +10,7 @@ import type { TakenBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import type { NotTaken } from '../../state/snapshot-file.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { findSecretsOf, secretsSentence } from '../deploy/cluster-secrets.ts';
+import { findClusterSecrets, secretsSentence } from '../deploy/cluster-secrets.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { type BackupWishes, openSnapshots, type Snapshots, snapshotSentences } from './snapshots.ts';
@@ -59,7 +59,7 @@ export async function takeFrom(
 }
 
 /** A snapshot is useless without its cluster's secrets. */
-type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof findSecretsOf>> };
+type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof findClusterSecrets>> };
 
 /** Saves a snapshot from the healthiest control plane. Returns null, after warnings, if none was saved. */
 export async function backUp(
@@ -70,7 +70,7 @@ export async function backUp(
 ): Promise<SavedBackup | null> {
   const { nodes, endpoints } = setup.settings;
   const members = selectMembers(engine.store.getState());
-  const sources = snapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(hostOf));
+  const sources = snapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(toCanonicalHost));
   warnOfCertificate(setup, sources[0] ?? 'CONTROL-PLANE', warn);
   const taken = await takeFrom(sources, openSnapshots(engine, setup), warn, path, wishes);
   if (!('snapshot' in taken)) return null;
@@ -89,7 +89,7 @@ export async function backUp(
       `--keep leaves ${counted(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
     );
   }
-  return { ...taken, secrets: await findSecretsOf(setup) };
+  return { ...taken, secrets: await findClusterSecrets(setup) };
 }
 
 export const backupSentences = (saved: SavedBackup): readonly string[] => [

@@ -1,6 +1,6 @@
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import { pause } from '../../state/pause.ts';
-import { phaseOf, whenIn } from '../actions/when-in.ts';
+import { getActionPhase, whenIn } from '../actions/when-in.ts';
 import { shownCommand } from '../shown-command.ts';
 import type { RecoveryWork } from './work.ts';
 
@@ -10,7 +10,7 @@ function startProgressReports({ actions, guide }: RecoveryWork): () => void {
   return actions.subscribe(() => {
     const state = actions.getState();
     const text = state?.progress[0]?.words ?? '';
-    if (text === lastText || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
+    if (text === lastText || !['working', 'watching'].includes(getActionPhase(state) ?? '')) return;
     lastText = text;
     if (text !== '') guide.progress(text);
   });
@@ -23,7 +23,7 @@ const againMs = 2000;
 /** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
 async function agree({ setup, guide, warnings }: RecoveryWork, pending: ActionState): Promise<boolean> {
   const [step] = pending.plan.steps;
-  if (!step || phaseOf(pending) === 'failed') {
+  if (!step || getActionPhase(pending) === 'failed') {
     const text = pending.progress[0]?.words ?? null;
     await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return false;
@@ -49,7 +49,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
   let isAgreed = false;
   for (let tries = 1; ; ) {
     const pending = await whenIn(actions, 'confirming', 'failed');
-    if ((!isAgreed || phaseOf(pending) === 'failed') && !(await agree(work, pending))) {
+    if ((!isAgreed || getActionPhase(pending) === 'failed') && !(await agree(work, pending))) {
       actions.close();
       return false;
     }
@@ -59,7 +59,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
     const stopTelling = startProgressReports(work);
     const ended = await whenIn(actions, 'done', 'failed');
     stopTelling();
-    const isDone = phaseOf(ended) === 'done';
+    const isDone = getActionPhase(ended) === 'done';
     const outcome = isDone ? 'done' : 'failed';
     if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === maxAttempts) {
       await guide.notify(outcome, ended.progress[0]?.words ?? outcome);

@@ -26,14 +26,19 @@ export interface RegainedTalosconfig extends Omit<Regained, 'text'> {
 }
 
 /** An explicitly named path is returned even if the file no longer exists. */
-async function placeOf(places: Places, { talosconfig: flag }: Flags, config: Config): Promise<string> {
+async function findTalosconfigPath(places: Places, { talosconfig: flag }: Flags, config: Config): Promise<string> {
   const named = flag ?? variable(places, 'TALOSCONFIG') ?? config.talosconfig;
   if (named) return expandPath(named, places.workingDirectory, places.homeDirectory);
   const names = { flag: undefined, config: undefined, configDirectory: config.configDirectory };
   return (await findTalosconfig(places, names)).file?.path ?? ownTalosconfig(places);
 }
 
-async function secretsOf(places: Places, flags: Flags, config: Config, from: string | null): Promise<SecretsFile> {
+async function findSecretsFile(
+  places: Places,
+  flags: Flags,
+  config: Config,
+  from: string | null,
+): Promise<SecretsFile> {
   const { workingDirectory, homeDirectory } = places;
   const absolute = (typed: string): string => expandPath(typed, workingDirectory, homeDirectory);
   if (from !== null) {
@@ -79,9 +84,9 @@ export async function regainTalosconfig(
     flags.talosctl ? expandProgram(flags.talosctl, workingDirectory, homeDirectory) : config.talosctl.path,
   );
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
-  const target = await readKubeconfigTarget(await placeOf(places, flags, config));
+  const target = await readKubeconfigTarget(await findTalosconfigPath(places, flags, config));
   openTalosconfig(target.text ?? '', target.path);
-  const secrets = await secretsOf(places, flags, config, from);
+  const secrets = await findSecretsFile(places, flags, config, from);
   const authority = await readTalosAuthority(secrets, {
     run: runProgram,
     signal: new AbortController().signal,

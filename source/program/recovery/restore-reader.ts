@@ -1,12 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
-import { etcdServiceOf } from '../../domain/bootstrap.ts';
-import { corruptionOf, isEtcdAlive, isEtcdEmpty, planesOf } from '../../domain/etcd-members.ts';
+import { getEtcdService } from '../../domain/bootstrap.ts';
+import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isEtcdEmpty } from '../../domain/etcd-members.ts';
 import { loading } from '../../domain/loaded.ts';
-import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
-import { detailsOf, isCrashing, listsEtcdImage, showsEmptyEtcd } from '../../domain/recovery/planes.ts';
+import { getControlPlaneDetails, isCrashing, listsEtcdImage, showsEmptyEtcd } from '../../domain/recovery/planes.ts';
 import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
 import type {
   PlaneDetails,
@@ -14,7 +14,7 @@ import type {
   RestoreObservation,
   SavedData,
 } from '../../domain/recovery/restore-state.ts';
-import { backupsOf, newerBackup } from '../../domain/recovery/snapshots.ts';
+import { listClusterBackups, newerBackup } from '../../domain/recovery/snapshots.ts';
 import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
@@ -67,7 +67,7 @@ async function newestSaved(
   savedIn: string,
   { wipes }: RestoreOrders,
 ): Promise<SavedData | null> {
-  const all = backupsOf(await readdir(savedIn).catch(() => []), clusterIn(store));
+  const all = listClusterBackups(await readdir(savedIn).catch(() => []), clusterIn(store));
   const newest = newerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
   return newest && { file: path.join(savedIn, newest.file), revision: newest.revision, at: newest.at };
 }
@@ -95,9 +95,9 @@ export function openRestoreReader(
   }
 
   async function readOfBoot(node: NodeRecord) {
-    const service = etcdServiceOf(node);
+    const service = getEtcdService(node);
     // Volumes and etcd's image appear while the machine boots.
-    const key = JSON.stringify([node.address, bootMarkerOf(node), service?.state]);
+    const key = JSON.stringify([node.address, getBootMarker(node), service?.state]);
     const known = ofBoot.get(key);
     if (known) return known;
     const [types, volumes, specs] = await Promise.all([
@@ -123,7 +123,7 @@ export function openRestoreReader(
   }
 
   async function readDetails(node: NodeRecord, isLost: boolean): Promise<readonly [string, PlaneDetails]> {
-    const service = etcdServiceOf(node);
+    const service = getEtcdService(node);
     const [fixed, configuration] = await Promise.all([
       readOfBoot(node),
       isLost && !isEtcdEmpty(node) ? readPending({ feed, client }, node, signal) : loading,
@@ -148,8 +148,10 @@ export function openRestoreReader(
       const nodes = selectNodes(state.nodes);
       const orders = restoreOrders(readHistory(setup, state), nodes);
       const etcd = selectEtcd(state);
-      const isLost = !isEtcdAlive(nodes, etcd) || corruptionOf(nodes) !== 'none';
-      const details = new Map(await Promise.all(planesOf(nodes).responding.map((node) => readDetails(node, isLost))));
+      const isLost = !isEtcdAlive(nodes, etcd) || getCorruptionScope(nodes) !== 'none';
+      const details = new Map(
+        await Promise.all(groupControlPlanes(nodes).responding.map((node) => readDetails(node, isLost))),
+      );
       return {
         nodes,
         etcd,
@@ -165,7 +167,10 @@ export function openRestoreReader(
       const measured = await Promise.all(
         planes.map(async (node) => {
           const usage = await read(node, 'usage', '/var');
-          return [node.address, usage && lostWithEphemeral(usage, detailsOf(observation, node).volumes ?? [])] as const;
+          return [
+            node.address,
+            usage && lostWithEphemeral(usage, getControlPlaneDetails(observation, node).volumes ?? []),
+          ] as const;
         }),
       );
       return { ...memory, measured: new Map([...memory.measured, ...measured]) };

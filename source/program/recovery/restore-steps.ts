@@ -42,12 +42,12 @@ export interface RestoreTools {
   readonly signal: AbortSignal;
 }
 
-type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
+type StepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 type Outcome = Promise<RestoreMemory | null>;
 
 const pollIntervalMs = 3000;
 
-async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
+async function choose(tools: RestoreTools, question: StepOfKind<'choose'>): Outcome {
   const { work, memory } = tools;
   if ((await work.guide.chooseData()) === 'mine') return withAnswer(memory, question);
   return (await openSaved(tools, question.saved.file)) && withAnswer(memory, question, true);
@@ -70,7 +70,7 @@ async function askRestoreQuestion(tools: RestoreTools, question: RestoreQuestion
   return withAnswer(tools.memory, question);
 }
 
-async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome {
+async function save(tools: RestoreTools, { plane, canAsk }: StepOfKind<'save'>): Outcome {
   const { work, memory } = tools;
   const name = nodeName(plane);
   const noted = async (isSaved: boolean, lines: readonly MessageLine[]): Outcome => {
@@ -130,7 +130,7 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
   return null;
 }
 
-async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Outcome {
+async function recover(tools: RestoreTools, { plane, saved }: StepOfKind<'recover'>): Outcome {
   const { work, observation, memory, reader } = tools;
   const snapshot = saved ? await openSaved(tools, saved.file) : tools.snapshot;
   if (!snapshot) return null;

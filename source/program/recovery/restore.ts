@@ -1,4 +1,4 @@
-import { hasOnePlane, planesOf } from '../../domain/etcd-members.ts';
+import { groupControlPlanes, hasOnePlane } from '../../domain/etcd-members.ts';
 import { nodeNames } from '../../domain/node.ts';
 import type { RecoveryGuide, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { isEtcdUsable, nextRestore, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
@@ -17,7 +17,7 @@ import { doRestoreStep } from './restore-steps.ts';
 import { type NamedSnapshot, type OpenedSnapshot, openSnapshot, removeEarlierSaves } from './snapshots.ts';
 import { type RecoveryWork, stoppedWith } from './work.ts';
 
-function resultKindOf(end: RestoreEnd): RecoveryResult['kind'] {
+function toResultKind(end: RestoreEnd): RecoveryResult['kind'] {
   if (end.kind === 'unreachable') return 'unreachable';
   const isWhole =
     end.kind === 'quorum returned' ? end.missing.length === 0 : ['has quorum', 'finished'].includes(end.kind);
@@ -53,7 +53,7 @@ function introduction(
   { lost }: RestoreMemory,
   { place }: RecoveryGuide,
 ): readonly string[] {
-  const given = planesOf(nodes).silent.filter(({ address }) => lost.includes(address));
+  const given = groupControlPlanes(nodes).silent.filter(({ address }) => lost.includes(address));
   const plan = hasOnePlane(nodes)
     ? 'save what the control plane still has, wipe it, then restore etcd there.'
     : 'save what each control plane still has, wipe them all, then restore etcd on one of them. The others join it.';
@@ -131,5 +131,5 @@ export async function restoreFrom(
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await tidy(work, snapshot);
-  return { kind: resultKindOf(step), lines: endLines(observation, step, guide.place) };
+  return { kind: toResultKind(step), lines: endLines(observation, step, guide.place) };
 }

@@ -5,14 +5,14 @@ import path from 'node:path';
 import { expandPath, userPlaces } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { backupsOf, supersededSaves } from '../../domain/recovery/snapshots.ts';
+import { listClusterBackups, supersededSaves } from '../../domain/recovery/snapshots.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { type SnapshotOccasion, type SnapshotOwner, singleName, withoutRole } from '../../domain/snapshot-names.ts';
 import { counted } from '../../domain/words.ts';
-import { processIdentityOf } from '../../run-step/process-identity.ts';
+import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { nodesIn } from '../../state/etcd-database.ts';
-import { ageFormatOf } from '../../state/recovery/age-format.ts';
+import { detectAgeFormat } from '../../state/recovery/age-format.ts';
 import {
   type BackupJob,
   findNewest,
@@ -66,7 +66,7 @@ function isDirectory(file: string): boolean | null {
 }
 
 /** Decides between a file and a folder. Returns `refused` if a folder is required but the path is a file. */
-function targetOf(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
+function resolveBackupTarget(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
   return keep === null ? { file } : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
@@ -87,7 +87,7 @@ export function clusterIn(store: Engine['store']): SnapshotOwner {
 async function clusterAt(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
   const owner = clusterIn(store);
   if ('file' in target || lastValue(store.getState().clusterName) !== null) return owner;
-  const before = backupsOf(await readdir(target.folder).catch(() => []), owner);
+  const before = listClusterBackups(await readdir(target.folder).catch(() => []), owner);
   const name = before.findLast(({ isProven }) => isProven)?.cluster;
   return name === undefined ? owner : { ...owner, name, aliases: [owner.name, ...owner.aliases] };
 }
@@ -124,7 +124,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
       const wanted = typed.trim();
       if (wanted === '') return { problem: 'type a path', isRefused: true };
       const { workingDirectory, homeDirectory } = userPlaces();
-      const target = targetOf(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
+      const target = resolveBackupTarget(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
       if ('problem' in target) return target;
       const { signal } = ending;
       const { recipients, keep, before } = wishes;
@@ -171,7 +171,7 @@ export async function removeEarlierSaves(
   restored: string,
 ): Promise<number> {
   const folder = path.join(stateFolder, 'snapshots');
-  const all = backupsOf(await readdir(folder).catch(() => []), clusterIn(store));
+  const all = listClusterBackups(await readdir(folder).catch(() => []), clusterIn(store));
   const files = supersededSaves(all, Date.now()).filter((file) => file !== path.basename(restored));
   const removed = await Promise.allSettled(files.map((file) => rm(path.join(folder, file))));
   return removed.filter(({ status }) => status === 'fulfilled').length;
@@ -206,7 +206,7 @@ const fullPath = (typed: string): string => {
 async function removeLeftOver(folder: string): Promise<void> {
   for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
     const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
-    if (pid === undefined || processIdentityOf(Number(pid)) === null)
+    if (pid === undefined || getProcessIdentity(Number(pid)) === null)
       await rm(path.join(folder, name), { force: true });
   }
 }
@@ -234,7 +234,10 @@ async function decrypted(
  * Builds a manual command that decrypts into the working directory. The output gets a different name, because age would
  * overwrite a file of the same name.
  */
-export function decryptionOf(encrypted: string, keyFile: string): { readonly file: string; readonly command: string } {
+export function buildDecryptCommand(
+  encrypted: string,
+  keyFile: string,
+): { readonly file: string; readonly command: string } {
   const name = path.basename(encrypted);
   const file = name.endsWith('.age') ? path.basename(name, '.age') : `decrypted-${name}`;
   return { file, command: quoteForShell(['age', '--decrypt', '-i', keyFile, '-o', file, encrypted]) };
@@ -255,9 +258,9 @@ export async function openSnapshot(
     const chosen = isDirectory(typedPath) ? await chooseSnapshot(typedPath, clusterIn(engine.store), Date.now()) : null;
     if (chosen && 'problem' in chosen) return chosen;
     const named = chosen ? path.join(typedPath, chosen.file) : typedPath;
-    const isEncrypted = (await ageFormatOf(named)) !== null;
+    const isEncrypted = (await detectAgeFormat(named)) !== null;
     if (isEncrypted && ageIdentity === null) {
-      const { command } = decryptionOf(named, 'KEY-FILE');
+      const { command } = buildDecryptCommand(named, 'KEY-FILE');
       return { problem: `the snapshot is encrypted: ${keyHint}, or run: ${command}` };
     }
     const folder = path.join(stateFolder, 'snapshots');

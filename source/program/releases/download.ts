@@ -41,7 +41,7 @@ function send(
   });
 }
 
-async function textOf(response: http.IncomingMessage): Promise<string> {
+async function readResponseBody(response: http.IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -74,7 +74,7 @@ export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000)
   async function follow(url: URL, redirects: number, signal: AbortSignal, body?: string): Promise<string> {
     const response = await send(url, environment, signal, body);
     const { statusCode = 0, headers } = response;
-    if (statusCode === 200 || statusCode === 201) return textOf(response);
+    if (statusCode === 200 || statusCode === 201) return readResponseBody(response);
     response.destroy();
     if (redirects === 0 || !redirectCodes.includes(statusCode) || headers.location === undefined)
       throw new Unusable(`HTTP status ${statusCode}`);

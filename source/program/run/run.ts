@@ -5,7 +5,7 @@ import { makePowerPlan } from '../../domain/power/make-power-plan.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { type Choices, noChoices, type PlanInput } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { powerRunPlan, runPlanOf } from '../../domain/run/plan-run.ts';
+import { buildUpgradeRunPlan, powerRunPlan } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
@@ -20,7 +20,7 @@ import type { Engine } from '../engine.ts';
 import { readyzThrough } from '../readyz.ts';
 import { watchCordons } from '../watch-cordons.ts';
 import { dialled, type Transport } from '../way.ts';
-import { openOnce, unfinishedRunOf } from './unfinished-run.ts';
+import { createUnfinishedRunCheck, openOnce } from './unfinished-run.ts';
 
 export interface OpenRunOptions {
   readonly engine: Engine;
@@ -63,12 +63,12 @@ const storageThrough =
     (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(transport, limits));
 
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
-function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
+function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
   const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } = runner;
   return {
     getState,
     subscribe,
-    unfinished: unfinishedRunOf(engine, runner),
+    unfinished: createUnfinishedRunCheck(engine, runner),
     open: openOnce(engine, runner),
     begin,
     confirm,
@@ -159,7 +159,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
     const input = inputFor(choices);
     const plan = makePlan(input);
     const { soak, gateCommand, gateRetries } = upgrade;
-    const runPlan = runPlanOf(plan, input, { soak, gateCommand, gateRetries });
+    const runPlan = buildUpgradeRunPlan(plan, input, { soak, gateCommand, gateRetries });
     return runPlan === null ? 'the plan is not ready' : runner.begin(runPlan);
   }
 
@@ -174,7 +174,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   }
 
   return {
-    run: sourceOf(engine, runner, begin),
+    run: createRunSource(engine, runner, begin),
     power: {
       plan: (request) => makePowerPlan(inputFor(ofPower), request),
       prepare: configurations.prepare,

@@ -66,7 +66,7 @@ export function openOnce(
  * Reports an unfinished run before the wizard opens. Another cluster may have had the same name, so a match triggers a
  * read of the cluster ID, which is otherwise read only for a plan.
  */
-export function unfinishedRunOf(
+export function createUnfinishedRunCheck(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,
   runner: Pick<RunDriver, 'unfinished'>,
 ): (clusterName: string) => string | null {

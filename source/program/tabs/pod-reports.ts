@@ -1,4 +1,4 @@
-import { kubernetesNameOf } from '../../domain/kubernetes-nodes.ts';
+import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { loading, withError, withValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { pause } from '../../state/pause.ts';
@@ -33,7 +33,7 @@ export function openPodReports(
     try {
       const kubeconfig = known ?? (await getKubeconfig(signal));
       const { listNodePods } = await import('../../kubernetes/node-pods.ts');
-      const name = node ? kubernetesNameOf(node) : null;
+      const name = node ? getKubernetesName(node) : null;
       const pods = await listNodePods(kubeconfig, name, dialled(transport, { signal, timeoutMs }));
       const podReports = withValue(loading, pods, Date.now(), () => false);
       if (!signal.aborted) update(store, (state) => ({ ...state, podReports }));

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
-import { compareMinors, minorOf } from '../../domain/minors.ts';
-import { kubernetesVersionOf } from '../../domain/node-facts.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
+import { getKubernetesVersion } from '../../domain/node-facts.ts';
 import { finding } from '../../domain/preflight/finding.ts';
 import type { Finding, UpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
@@ -71,10 +71,10 @@ export function inFolder(folder: FolderReading, minors: Minors): readonly Findin
 }
 
 function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, minors: Minors): readonly Finding[] {
-  const found = folder.entries.flatMap(({ file, documents, layers = [], placeOf }) =>
+  const found = folder.entries.flatMap(({ file, documents, layers = [], locate }) =>
     [documents, ...layers].flatMap((one) =>
       removedUses(one, ...minors).map((use) => {
-        const place = placeOf?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
+        const place = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
         return { where: place ? `${place.file}:${place.line}` : file, text: removedText(use) };
       }),
     ),
@@ -117,8 +117,8 @@ export async function surveyKubernetesUpgrade(
   signal: AbortSignal,
 ): Promise<UpgradeSurvey> {
   const state = engine.store.getState();
-  const to = minorOf(upgrade.to) ?? '';
-  const running = selectNodes(state.nodes).flatMap((node) => minorOf(kubernetesVersionOf(node) ?? '') ?? []);
+  const to = getMinorVersion(upgrade.to) ?? '';
+  const running = selectNodes(state.nodes).flatMap((node) => getMinorVersion(getKubernetesVersion(node) ?? '') ?? []);
   const [from = to] = running.sort(compareMinors);
   const pods = ofControlPlanes(engine, setup, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;

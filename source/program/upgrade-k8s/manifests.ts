@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { keptOf } from '../../domain/drift/node-drift.ts';
+import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { placeChanges } from '../../domain/history.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { identityOf } from '../../domain/machine.ts';
+import { getNodeIdentity } from '../../domain/machine.ts';
 import { nodeName, roleOfNode } from '../../domain/node.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { commandOn, programFor } from '../../domain/preflight/planned-commands.ts';
 import { controlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
@@ -57,9 +57,9 @@ async function readControlPlanes(engine: Engine) {
   ]);
   const read = records.flatMap((record): readonly (ControlPlane & { readonly version: string | null })[] => {
     const there = kept.get(record.address);
-    const documents = there && !('kind' in there) && keptOf(there);
+    const documents = there && !('kind' in there) && getPersistedDocuments(there);
     if (!documents) return [];
-    const version = controlPlaneVersion(documents, kubernetesVersionOf(record));
+    const version = controlPlaneVersion(documents, getKubernetesVersion(record));
     const proxy = proxies.get(record.address) ?? null;
     return [
       {
@@ -90,7 +90,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const [version, ...others] = new Set(read.map((one) => one.version));
   if (!version || others.length > 0) return null;
   const input = planInput(store.getState(), surveyStore.getState(), upgrade.defaults, upgrade.releases, Date.now());
-  const program = programFor(reporter ? talosVersionOf(reporter) : null, input.survey.cluster.programs);
+  const program = programFor(reporter ? getTalosVersion(reporter) : null, input.survey.cluster.programs);
   const planned = reporter ? commandOn(input, reporter, []) : null;
   const shownAt =
     (target: PlannedCommand | null): ManifestsInput['shown'] =>
@@ -110,7 +110,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const command = manifestsCommand(manifests);
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
-  const meant = { name: nodeName(reporter), identity: identityOf(reporter) };
+  const meant = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
   const aim = await aimCommand({ cluster: store, feed, client }, planned, meant, new AbortController().signal);
   return 'problem' in aim
     ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }

@@ -15,7 +15,7 @@ function unknown(name: string, nodes: readonly NodeRecord[]): AppError {
 }
 
 /** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */
-export function addressOf(name: string, nodes: readonly NodeRecord[]): string {
+export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): string {
   const called = nodes.filter((node) => isCalled(node, name));
   const node = onlyNode(name, called);
   if (!node) throw unknown(name, nodes);
@@ -43,15 +43,15 @@ export function choicesFrom(
   configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
   nodes: readonly NodeRecord[],
 ): Choices {
-  const wanted = typed.nodes.map((name) => addressOf(name, nodes));
-  const unwanted = typed.leaveOut.map((name) => addressOf(name, nodes));
+  const wanted = typed.nodes.map((name) => resolveNodeAddress(name, nodes));
+  const unwanted = typed.leaveOut.map((name) => resolveNodeAddress(name, nodes));
   const isOut = ({ address }: NodeRecord): boolean =>
     unwanted.includes(address) || (wanted.length > 0 && !wanted.includes(address));
   const out = nodes.filter(isOut);
   if (nodes.length > 0 && out.length === nodes.length) {
     throw new AppError('configuration', 'no node is left to upgrade', 'see --nodes and --leave-out');
   }
-  const canary = typed.canary === null ? null : addressOf(typed.canary, nodes);
+  const canary = typed.canary === null ? null : resolveNodeAddress(typed.canary, nodes);
   const outCanary = out.find(({ address }) => address === canary);
   if (outCanary) {
     const message = `--canary: ${nodeName(outCanary)} is not upgraded`;

@@ -1,13 +1,13 @@
-import { configurationOf, installDiskOf } from '../bare/read-configuration.ts';
+import { selectInstallDisk, toSimulatedConfiguration } from '../bare/read-configuration.ts';
 import { machineAt } from '../bare/standing.ts';
 import { type Call, fail } from '../call.ts';
-import { fingerprintOf } from '../checksums.ts';
+import { getCertFingerprint } from '../checksums.ts';
 import type { FaultName } from '../fault-catalogue.ts';
 import { holds } from '../faults.ts';
-import { type Fields, parseDocuments, problemsOf } from '../generate/documents.ts';
+import { type Fields, parseDocuments, validateTalosDocuments } from '../generate/documents.ts';
 import { multiError } from '../go-format.ts';
 import { waitingMachine } from '../insecure.ts';
-import { isTalosctlFrom, minorOf, type SimulatedNode } from '../scenario.ts';
+import { isTalosctlFrom, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
 import { dryRunSummary } from './text-diff.ts';
 
 /** These are measured from when the configuration is applied, and are scaled by the scenario's `pace`. */
@@ -29,9 +29,9 @@ export function applyTo(call: Call, text: string): number {
   const { node } = waiting.state;
   const strange = fingerprintProblem(line.apply.fingerprints, node);
   if (strange !== null) return failed(strange);
-  const documents = parseDocuments(text, minorOf(node.talosVersion));
+  const documents = parseDocuments(text, parseMinorVersion(node.talosVersion));
   if ('problem' in documents) return failed(invalid(documents.problem));
-  const problems = problemsOf(documents, 'metal');
+  const problems = validateTalosDocuments(documents, 'metal');
   if (problems.length > 0) return failed(invalid(multiError(problems)));
   // The diff is against an empty configuration, because the machine has none yet.
   if (line.apply.dryRun) call.stderr(`${dryRunSummary(withoutReboot, [], documents)}\n`);
@@ -52,7 +52,7 @@ function record(call: Call, node: SimulatedNode, documents: readonly Fields[], t
   const { now } = call.look();
   const after = (milliseconds: number) => Math.round(milliseconds * scenario.pace);
   const machine = machineAt(scenario, line.nodes[0] ?? '');
-  const meant = node.hardware ? installDiskOf(documents, node.hardware) : node.installation.systemDisk;
+  const meant = node.hardware ? selectInstallDisk(documents, node.hardware) : node.installation.systemDisk;
   const fails = (name: FaultName) => holds(world.faults, name, node.address);
   const isGone = fails('install-disk-gone');
   const disk = isGone || fails('install-fails') ? null : meant;
@@ -61,7 +61,7 @@ function record(call: Call, node: SimulatedNode, documents: readonly Fields[], t
   call.record({
     at: now,
     node: node.address,
-    configured: configurationOf(documents, text),
+    configured: toSimulatedConfiguration(documents, text),
     disk,
     ...(isGone && meant !== null && { lostDisk: meant }),
     away: machine?.kind === 'halted' ? null : after(takes.away + later),
@@ -75,7 +75,7 @@ function fingerprintProblem(wanted: readonly string[], node: SimulatedNode): str
   if (broken !== undefined) {
     return `error parsing certificate fingerprint ${JSON.stringify(broken)}: illegal base64 data at input byte 0`;
   }
-  if (wanted.length === 0 || wanted.includes(fingerprintOf(node))) return null;
+  if (wanted.length === 0 || wanted.includes(getCertFingerprint(node))) return null;
   const reason = `leaf peer certificate doesn't match the provided fingerprints: [${wanted.join(' ')}]`;
   const failure = `transport: authentication handshake failed: ${reason}`;
   return `rpc error: code = Unavailable desc = connection error: desc = "${failure}"`;

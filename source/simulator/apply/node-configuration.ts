@@ -1,33 +1,33 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Action, ApplyAction } from '../actions.ts';
 import { rebootAction } from '../await-reboot.ts';
-import { configurationOf } from '../bare/read-configuration.ts';
+import { toSimulatedConfiguration } from '../bare/read-configuration.ts';
 import {
   type Call,
   clientProblem,
   dialEndpoint,
   fail,
+  getClientRole,
   notAuthorized,
   reachEach,
   requestAllNodes,
-  roleOf,
   rpcError,
 } from '../call.ts';
 import type { FaultName } from '../fault-catalogue.ts';
 import { holds } from '../faults.ts';
 import {
   type Fields,
+  getDocumentKind,
   isFields,
-  kindOf,
   parseDocuments,
   patched,
-  problemsOf,
+  validateTalosDocuments,
   valueAt,
   writeDocuments,
 } from '../generate/documents.ts';
 import { duration, multiError } from '../go-format.ts';
 import { machineConfiguration } from '../machine-configuration.ts';
-import { isTalosctlFrom, minorOf } from '../scenario.ts';
+import { isTalosctlFrom, parseMinorVersion } from '../scenario.ts';
 import type { NodeState, World } from '../world-state.ts';
 import { dryRunSummary, textDiff } from './text-diff.ts';
 
@@ -37,7 +37,7 @@ const follows = 1000;
 /** Simulates another user who tries a setting of their own, once, on top of the active configuration. */
 function trialElsewhere({ at, node }: ApplyAction, inUse: readonly Fields[], pace: number): readonly Action[] {
   const documents = patched(inUse, [{ machine: { sysctls: { 'vm.swappiness': '10' } } }]);
-  const applied = configurationOf(documents, writeDocuments(documents));
+  const applied = toSimulatedConfiguration(documents, writeDocuments(documents));
   const then = at + Math.round(follows * pace);
   return [
     { at: then, node, applied, mode: 'try', lasts: 60_000 },
@@ -55,7 +55,7 @@ const immediateFeatures = 'kubernetesTalosAPIAccess kubePrism hostDNS imageCache
 
 /** Returns a text diff of the changes that need a reboot, or null if there are none. */
 function needsReboot(active: readonly Fields[], next: readonly Fields[]): string | null {
-  const [before = {}, after = {}] = [active, next].map((all) => all.find((one) => kindOf(one) === ''));
+  const [before = {}, after = {}] = [active, next].map((all) => all.find((one) => getDocumentKind(one) === ''));
   const machine = mixed(before.machine, after.machine, immediate);
   const old = valueAt(before, 'machine', 'features');
   // If there were no features before, every new feature needs a reboot.
@@ -115,7 +115,7 @@ const noMainDocument =
 function apply(call: Call, state: NodeState, text: string): ApplyResponse {
   const { world, line } = call;
   const { address } = state.node;
-  if (roleOf(world) !== 'os:admin') return notAuthorized;
+  if (getClientRole(world) !== 'os:admin') return notAuthorized;
   if (holds(world.faults, 'apply-refused', address)) {
     return rpcError('FailedPrecondition', 'another apply configuration is already in progress');
   }
@@ -124,18 +124,18 @@ function apply(call: Call, state: NodeState, text: string): ApplyResponse {
   }
   // As in Talos, this happens before the file is parsed, and also in a dry run.
   if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });
-  const documents = parseDocuments(text, minorOf(state.node.talosVersion));
+  const documents = parseDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return invalid(documents.problem);
-  if (!documents.some((one) => kindOf(one) === '')) return invalid(noMainDocument);
+  if (!documents.some((one) => getDocumentKind(one) === '')) return invalid(noMainDocument);
   // The node is already installed, so its install disk is not checked.
-  const problems = [...problemsOf(documents, 'installed'), ...tooOld(world, state)];
+  const problems = [...validateTalosDocuments(documents, 'installed'), ...tooOld(world, state)];
   return problems.length > 0 ? invalid(multiError(problems)) : take(call, state, { documents, text });
 }
 
 /** Only a fault triggers this, because a practice cluster's Kubernetes is never really too old for Talos. */
 function tooOld({ faults }: World, { node }: NodeState): readonly string[] {
   if (!holds(faults, 'kubernetes-too-old', node.address)) return [];
-  const [talos, minor] = [node.talosVersion.replace('v', ''), minorOf(node.talosVersion) + 17];
+  const [talos, minor] = [node.talosVersion.replace('v', ''), parseMinorVersion(node.talosVersion) + 17];
   const reason = `version of Kubernetes 1.${minor}.4 is too old to be used with Talos ${talos}`;
   return [`kube-scheduler image is not valid: ${reason}`];
 }
@@ -147,9 +147,9 @@ interface Given {
 
 function take(call: Call, state: NodeState, given: Given): ApplyResponse {
   const { mode, dryRun } = call.line.apply;
-  const active = documentsOf(machineConfiguration(call.world, state, 'active'));
+  const active = parseDocumentsOrEmpty(machineConfiguration(call.world, state, 'active'));
   // From 1.14 on, Talos does not check whether a change can take effect immediately.
-  const isNew = minorOf(state.node.talosVersion) >= 14;
+  const isNew = parseMinorVersion(state.node.talosVersion) >= 14;
   const rebootDiff = isNew ? null : needsReboot(active, given.documents);
   if (isNew && mode === 'reboot') {
     const reason = 'the REBOOT mode is not supported, please use AUTO or NO_REBOOT modes instead';
@@ -159,43 +159,44 @@ function take(call: Call, state: NodeState, given: Given): ApplyResponse {
     return invalid(`this config change can't be applied in immediate mode\ndiff:\n${rebootDiff}`);
   }
   const reboots = mode === 'reboot' || (mode === 'auto' && rebootDiff !== null);
-  const details = detailsOf(mode, reboots);
+  const details = describeApplyMode(mode, reboots);
   if (dryRun) return { told: dryRunSummary(details, active, given.documents) };
   record(call, state, given, reboots);
   if (mode !== 'try') return { told: details };
-  const lasts = duration(timeoutOf(call));
+  const lasts = duration(getTrialTimeoutMs(call));
   return {
     told: `${details}\nThe config is applied in 'try' mode and will be automatically reverted back in ${lasts}`,
   };
 }
 
-const documentsOf = (text: string): readonly Fields[] => {
+const parseDocumentsOrEmpty = (text: string): readonly Fields[] => {
   const documents = parseDocuments(text);
   return 'problem' in documents ? [] : documents;
 };
 
-function detailsOf(mode: string, reboots: boolean): string {
+function describeApplyMode(mode: string, reboots: boolean): string {
   if (mode === 'staged') return 'Staged configuration to be applied after the next reboot';
   return `Applied configuration ${reboots ? 'with' : 'without'} a reboot`;
 }
 
-const timeoutOf = ({ line }: Call): number => line.timeout ?? 60_000;
+const getTrialTimeoutMs = ({ line }: Call): number => line.timeout ?? 60_000;
 
 /** Without a reboot, `auto` is the same as `no-reboot`. */
-const effectOf = (mode: string): ApplyAction['mode'] => (mode === 'try' || mode === 'staged' ? mode : 'no-reboot');
+const toRecordedMode = (mode: string): ApplyAction['mode'] =>
+  mode === 'try' || mode === 'staged' ? mode : 'no-reboot';
 
 function record(call: Call, state: NodeState, { documents, text }: Given, reboots: boolean): void {
   const { world, line } = call;
   const { address: node } = state.node;
   const has = (name: FaultName) => holds(world.faults, name, node);
   const isNew = text !== machineConfiguration(world, state, 'disk');
-  const mode = reboots ? 'staged' : effectOf(line.apply.mode);
+  const mode = reboots ? 'staged' : toRecordedMode(line.apply.mode);
   const action: ApplyAction = {
     at: call.look().now,
     node,
-    applied: configurationOf(documents, text),
+    applied: toSimulatedConfiguration(documents, text),
     mode,
-    ...(mode === 'try' && { lasts: timeoutOf(call) }),
+    ...(mode === 'try' && { lasts: getTrialTimeoutMs(call) }),
     ...(isNew && has('trial-breaks-service') && { breaksKubelet: true }),
   };
   call.record(action);
@@ -206,14 +207,15 @@ function record(call: Call, state: NodeState, { documents, text }: Given, reboot
   }
   if (reboots) call.record(rebootAction(call, state, null));
   if (!has('trial-elsewhere')) return;
-  const inUse = mode === 'staged' ? documentsOf(machineConfiguration(world, state, 'active')) : documents;
+  const inUse = mode === 'staged' ? parseDocumentsOrEmpty(machineConfiguration(world, state, 'active')) : documents;
   for (const one of trialElsewhere(action, inUse, world.scenario.pace)) call.record(one);
 }
 
 const activeOn = ({ world }: Call, state: NodeState): readonly Fields[] =>
-  documentsOf(machineConfiguration(world, state, 'active'));
+  parseDocumentsOrEmpty(machineConfiguration(world, state, 'active'));
 
-export const kindsOf = (call: Call, state: NodeState): readonly string[] => activeOn(call, state).map(kindOf);
+export const listActiveDocumentKinds = (call: Call, state: NodeState): readonly string[] =>
+  activeOn(call, state).map(getDocumentKind);
 
 /** talosctl sends the node its active configuration plus any patch, which makes a running trial permanent. */
 export function patchNode(call: Call, state: NodeState, patch: Fields | null): void {

@@ -1,9 +1,9 @@
 import type { Action } from '../actions.ts';
 import { installation } from '../installation.ts';
-import { versionOf } from '../releases.ts';
+import { parseInstallerVersion } from '../releases.ts';
 import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
 import type { BootstrapAction, ConfigureAction } from './configure.ts';
-import { extensionsOf } from './machines.ts';
+import { getSchematicExtensions } from './machines.ts';
 import { getBareMachineStatus } from './standing.ts';
 
 interface Member {
@@ -32,7 +32,7 @@ export function clusterAt(scenario: Scenario, actions: readonly Action[], now: n
   const begun = bootstraps.find(({ node }) => members.some(({ action }) => action.node === node));
   return {
     ...scenario,
-    nodes: members.map(nodeOf),
+    nodes: members.map(toSimulatedNode),
     bootstrappedAt: begun?.at ?? null,
     ...(first && {
       clusterName: first.action.configured.clusterName,
@@ -50,7 +50,7 @@ function newest(members: readonly Member[], bootstraps: readonly BootstrapAction
   return chosen?.action.configured.authority ?? null;
 }
 
-function nodeOf({ machine, action, bootedAt }: Member): SimulatedNode {
+function toSimulatedNode({ machine, action, bootedAt }: Member): SimulatedNode {
   const { node } = machine;
   const { configured, disk } = action;
   const { installImage, virtualAddress, role } = configured;
@@ -62,10 +62,10 @@ function nodeOf({ machine, action, bootedAt }: Member): SimulatedNode {
     ...node,
     hostname: configured.hostname ?? node.hostname,
     role,
-    talosVersion: (installImage === null ? null : versionOf(installImage)) ?? node.talosVersion,
+    talosVersion: (installImage === null ? null : parseInstallerVersion(installImage)) ?? node.talosVersion,
     kubernetesVersion: configured.kubernetesVersion,
     schematic,
-    extensions: extensionsOf(schematic, machine),
+    extensions: getSchematicExtensions(schematic, machine),
     installation: installation(installImage, {
       systemDisk,
       virtualAddress,

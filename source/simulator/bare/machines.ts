@@ -261,7 +261,7 @@ const oldHardware: SimulatedHardware = {
 };
 
 /** For a schematic that the simulator does not know, this returns the extensions that the hardware needs. */
-export function extensionsOf(schematic: string | null, { node }: BareMachine): readonly SimulatedExtension[] {
+export function getSchematicExtensions(schematic: string | null, { node }: BareMachine): readonly SimulatedExtension[] {
   if (schematic === null || schematic === emptySchematic) return [];
   const known = homelab(0).nodes.find((one) => one.schematic === schematic);
   if (known) return known.extensions;

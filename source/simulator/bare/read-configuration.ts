@@ -1,11 +1,11 @@
-import { type Fields, isFields, kindOf, mainOf, textAt, valueAt } from '../generate/documents.ts';
+import { buildMainDocument, type Fields, getDocumentKind, isFields, textAt, valueAt } from '../generate/documents.ts';
 import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
 import type { Components, Configuration } from './configure.ts';
 
 /** Extracts the fields that the simulator uses from a valid machine configuration. */
-export function configurationOf(documents: readonly Fields[], text: string): Configuration {
-  const main = mainOf(documents);
-  const ofKind = (kind: string) => documents.find((document) => kindOf(document) === kind);
+export function toSimulatedConfiguration(documents: readonly Fields[], text: string): Configuration {
+  const main = buildMainDocument(documents);
+  const ofKind = (kind: string) => documents.find((document) => getDocumentKind(document) === kind);
   const version = /:(v[^:@]+)/.exec(textAt(main, 'machine', 'kubelet', 'image') ?? '')?.[1];
   return {
     authority: textAt(main, 'machine', 'ca', 'crt') ?? '',
@@ -17,7 +17,7 @@ export function configurationOf(documents: readonly Fields[], text: string): Con
     kubernetesVersion: version ?? 'v1.36.1',
     installImage: textAt(main, 'machine', 'install', 'image'),
     virtualAddress: textAt(ofKind('Layer2VIPConfig'), 'name') ?? virtualAddressIn(main),
-    sysctls: textsOf(valueAt(main, 'machine', 'sysctls')),
+    sysctls: toStringRecord(valueAt(main, 'machine', 'sysctls')),
     nodeLabels: labelsIn(main),
     components: componentsIn(main, ofKind('KubeAPIServerConfig') !== undefined),
     staticAddresses: staticAddressesIn(documents),
@@ -27,7 +27,9 @@ export function configurationOf(documents: readonly Fields[], text: string): Con
 
 /** Omits the control plane label, which Talos adds by itself in the old format but the new format must list. */
 function labelsIn(main: Fields): Configuration['nodeLabels'] {
-  const { 'node-role.kubernetes.io/control-plane': _, ...others } = textsOf(valueAt(main, 'machine', 'nodeLabels'));
+  const { 'node-role.kubernetes.io/control-plane': _, ...others } = toStringRecord(
+    valueAt(main, 'machine', 'nodeLabels'),
+  );
   return others;
 }
 
@@ -38,7 +40,7 @@ function componentsIn(main: Fields, hasApiServerDocument: boolean): Components {
       name,
       {
         image: textAt(main, 'cluster', name, 'image'),
-        extraArgs: textsOf(valueAt(main, 'cluster', name, 'extraArgs')),
+        extraArgs: toStringRecord(valueAt(main, 'cluster', name, 'extraArgs')),
         ...(name === 'apiServer' && hasApiServerDocument && { hasDocument: true }),
       },
     ]),
@@ -54,9 +56,10 @@ const listAt = (value: unknown, ...path: readonly string[]): readonly unknown[] 
 function staticAddressesIn(documents: readonly Fields[]): readonly string[] {
   const interfaces = documents.flatMap((one) => listAt(one, 'machine', 'network', 'interfaces'));
   const asksDhcp =
-    interfaces.some((one) => valueAt(one, 'dhcp') === true) || documents.some((one) => kindOf(one) === 'DHCPv4Config');
+    interfaces.some((one) => valueAt(one, 'dhcp') === true) ||
+    documents.some((one) => getDocumentKind(one) === 'DHCPv4Config');
   if (asksDhcp) return [];
-  const ofLinks = documents.filter((one) => kindOf(one) === 'LinkConfig');
+  const ofLinks = documents.filter((one) => getDocumentKind(one) === 'LinkConfig');
   return [
     ...interfaces.flatMap((one) => listAt(one, 'addresses')).map(String),
     ...ofLinks.flatMap((one) => listAt(one, 'addresses')).flatMap((one) => textAt(one, 'address') ?? []),
@@ -68,13 +71,13 @@ function virtualAddressIn(main: Fields): string | null {
   return addresses.find((address) => address !== null) ?? null;
 }
 
-function textsOf(value: unknown): Readonly<Record<string, string>> {
+function toStringRecord(value: unknown): Readonly<Record<string, string>> {
   return isFields(value) ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, String(one)])) : {};
 }
 
 /** Returns the first disk that Talos could install to, such as "nvme0n1", or null if none matches. */
-export function installDiskOf(documents: readonly Fields[], { disks }: SimulatedHardware): string | null {
-  const install = valueAt(mainOf(documents), 'machine', 'install');
+export function selectInstallDisk(documents: readonly Fields[], { disks }: SimulatedHardware): string | null {
+  const install = valueAt(buildMainDocument(documents), 'machine', 'install');
   const path = textAt(install, 'disk');
   const selector = valueAt(install, 'diskSelector');
   const isMeant = isFields(selector)
@@ -101,7 +104,7 @@ const sizes: Readonly<Record<string, number>> = {
 function matches(disk: AttachedDisk, name: string, value: unknown): boolean {
   const wanted = String(value);
   if (name === 'size') return hasSize(disk.bytes, wanted);
-  if (name === 'type') return wanted === typeOf(disk);
+  if (name === 'type') return wanted === getDiskType(disk);
   const attributes: Readonly<Record<string, string>> = {
     name: `/dev/${disk.id}`,
     model: disk.model,
@@ -113,7 +116,7 @@ function matches(disk: AttachedDisk, name: string, value: unknown): boolean {
   return new RegExp(`^${pattern}$`).test(attributes[name] ?? '');
 }
 
-function typeOf({ transport, isRotational }: AttachedDisk): string {
+function getDiskType({ transport, isRotational }: AttachedDisk): string {
   if (transport === 'nvme') return 'nvme';
   return isRotational ? 'hdd' : 'ssd';
 }

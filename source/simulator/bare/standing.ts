@@ -27,7 +27,7 @@ export function getBareMachineStatus(
 }
 
 /** Returns how a machine appears to a talosconfig that is not its own, or `no-route` if there is no machine. */
-export function outsideOf({ scenario, actions, faults, now }: World, name: string): Outside {
+export function getNonMemberReachability({ scenario, actions, faults, now }: World, name: string): Outside {
   const machine = machineAt(scenario, name);
   if (!machine) return 'no-route';
   const broken = reachability(faults, name);

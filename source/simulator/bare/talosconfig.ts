@@ -16,8 +16,10 @@ export interface Talosconfig {
 /** Text that is not a talosconfig gives an empty one. */
 export async function parseTalosconfig(text: string): Promise<Talosconfig> {
   const { parse } = await import('./parse-yaml.ts');
-  const value = objectOf(parse(text));
-  const contexts = Object.entries(objectOf(value.contexts)).map(([name, fields]) => [name, objectOf(fields)] as const);
+  const value = toRecordOrEmpty(parse(text));
+  const contexts = Object.entries(toRecordOrEmpty(value.contexts)).map(
+    ([name, fields]) => [name, toRecordOrEmpty(fields)] as const,
+  );
   return {
     context: typeof value.context === 'string' ? value.context : '',
     contexts: Object.fromEntries(contexts),
@@ -30,7 +32,7 @@ export async function talosconfigText({ context, contexts }: Talosconfig): Promi
 }
 
 /** Returns the named context, or the current one if no name is given. */
-export function contextOf({ context, contexts }: Talosconfig, wanted: string | null): Context | null {
+export function findTalosconfigContext({ context, contexts }: Talosconfig, wanted: string | null): Context | null {
   const name = wanted ?? context;
   const fields = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (fields === undefined) return null;
@@ -43,6 +45,6 @@ export function contextOf({ context, contexts }: Talosconfig, wanted: string | n
   };
 }
 
-function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+function toRecordOrEmpty(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
 }

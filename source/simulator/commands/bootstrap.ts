@@ -1,6 +1,6 @@
 import { rebootAction } from '../await-reboot.ts';
-import { type Call, clientProblem, fail, reachOne, roleOf, targets } from '../call.ts';
-import { type EtcdData, infoOf, isSound, readSnapshot } from '../etcd-data.ts';
+import { type Call, clientProblem, fail, getClientRole, reachOne, targets } from '../call.ts';
+import { type EtcdData, formatSnapshotInfo, isSound, readSnapshot } from '../etcd-data.ts';
 import { holds } from '../faults.ts';
 import { multiError } from '../go-format.ts';
 import { isTalosctlFrom } from '../scenario.ts';
@@ -29,7 +29,7 @@ export async function bootstrap(call: Call): Promise<number> {
   const snapshot = path === null || clientProblem(call) !== null ? null : opened(call, path);
   if (snapshot && 'error' in snapshot) return fail(call, snapshot.error);
   if (snapshot) {
-    call.stdout(`recovering from snapshot ${JSON.stringify(path)}: ${infoOf(snapshot.data)}\n`);
+    call.stdout(`recovering from snapshot ${JSON.stringify(path)}: ${formatSnapshotInfo(snapshot.data)}\n`);
   }
   const state = await reachOne(call, 'bootstrap');
   if ('problem' in state) return fail(call, state.problem);
@@ -39,7 +39,8 @@ export async function bootstrap(call: Call): Promise<number> {
 function order(call: Call, state: NodeState | { readonly error: string }, snapshot: Snapshot | null): number {
   const unsent = snapshot ? findUploadError(call.world, state) : null;
   if (unsent !== null) return fail(call, `error uploading snapshot: ${unsent}`);
-  const refusal = 'error' in state ? state.error : (refusalOf(call.world, state) ?? simulateBootstrapRace(call));
+  const refusal =
+    'error' in state ? state.error : (findBootstrapRefusal(call.world, state) ?? simulateBootstrapRace(call));
   if (refusal !== null || 'error' in state) {
     const message = isTalosctlFrom(14, call.world.scenario)
       ? refusal
@@ -98,8 +99,8 @@ function findUploadError({ now, scenario }: World, state: NodeState | { readonly
 }
 
 /** The checks are in the same order as in Talos, which knows nothing about the other control planes. */
-function refusalOf(world: World, { node, booting, etcdWaits, clockOff }: NodeState): string | null {
-  if (roleOf(world) !== 'os:admin') return refused('PermissionDenied', 'not authorized');
+function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff }: NodeState): string | null {
+  if (getClientRole(world) !== 'os:admin') return refused('PermissionDenied', 'not authorized');
   if (booting) return refused('FailedPrecondition', 'bootstrap is not available yet');
   if (node.role !== 'controlplane') {
     return refused('Unimplemented', 'bootstrap is only available on control plane nodes');

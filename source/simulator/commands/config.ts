@@ -1,5 +1,5 @@
-import { contextOf, parseTalosconfig, type Talosconfig, talosconfigText } from '../bare/talosconfig.ts';
-import { type Call, certificateExpiry, fail, notAuthorized, reachOne, roleOf, rpcError } from '../call.ts';
+import { findTalosconfigContext, parseTalosconfig, type Talosconfig, talosconfigText } from '../bare/talosconfig.ts';
+import { type Call, certificateExpiry, fail, getClientRole, notAuthorized, reachOne, rpcError } from '../call.ts';
 import { relativeTime, table } from '../go-format.ts';
 import { talosAuthority } from '../machine-configuration.ts';
 
@@ -70,7 +70,7 @@ function contexts(own: Talosconfig, _: readonly string[], { stdout }: Call): nul
   const rows = Object.keys(own.contexts)
     .toSorted()
     .map((name) => {
-      const { endpoints = [], nodes = [] } = contextOf(own, name) ?? {};
+      const { endpoints = [], nodes = [] } = findTalosconfigContext(own, name) ?? {};
       const first = nodes.slice(0, 3).join(',');
       return [name === own.context ? '*' : '', name, endpoints.join(','), nodes.length > 3 ? `${first}...` : first];
     });
@@ -99,7 +99,7 @@ async function newTalosconfig(call: Call): Promise<number> {
   if ('problem' in node) return fail(call, node.problem);
   if (files.has(path)) return fail(call, `talosconfig file already exists: ${JSON.stringify(path)}`);
   if ('error' in node) return fail(call, node.error);
-  if (roleOf(world) !== 'os:admin') return fail(call, notAuthorized.error);
+  if (getClientRole(world) !== 'os:admin') return fail(call, notAuthorized.error);
   if (node.node.role !== 'controlplane') {
     const description = "client configuration (talosconfig) can't be generated on worker nodes";
     return fail(call, rpcError('FailedPrecondition', description).error);
@@ -133,7 +133,7 @@ function info(call: Call): number {
     context,
     nodes: world.scenario.bare ? line.nodes : world.scenario.nodes.map((node) => node.address),
     endpoints: world.scenario.endpoints,
-    roles: [roleOf(world)],
+    roles: [getClientRole(world)],
     certTTL: relativeTime(expiry, world.now),
     certNotAfter: new Date(expiry).toISOString().slice(0, 10),
   };

@@ -1,5 +1,5 @@
 import { type Call, requestAllNodes } from '../call.ts';
-import { containersOf } from '../containers.ts';
+import { listSimulatedContainers } from '../containers.ts';
 import { table } from '../go-format.ts';
 import type { NodeState, World } from '../world-state.ts';
 
@@ -13,15 +13,15 @@ const pidsApart = 53;
 
 /** Simulates `containers [-k]`. With `-k`, each pod's sandbox is listed above its containers. */
 export async function containers(call: Call): Promise<number> {
-  const rowsOf = call.line.kubernetes ? ofKubernetes : ofTalos;
-  const answers = await requestAllNodes(call, 'error getting container list', (state) => rowsOf(call.world, state));
+  const buildRows = call.line.kubernetes ? ofKubernetes : ofTalos;
+  const answers = await requestAllNodes(call, 'error getting container list', (state) => buildRows(call.world, state));
   if (!answers) return 1;
   call.stdout(table([header, ...answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]))]));
   return 0;
 }
 
 function ofKubernetes(world: World, state: NodeState): readonly (readonly string[])[] {
-  return containersOf(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
+  return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
     hasExited
       ? [['k8s.io', `└─ ${id}`, image, '0', 'CONTAINER_EXITED']]
       : [
@@ -32,13 +32,13 @@ function ofKubernetes(world: World, state: NodeState): readonly (readonly string
 }
 
 /** Real machines list no etcd, no kubelet and no images, although the machines in the recordings did. */
-const namesOf = ({ node: { role }, life }: NodeState): readonly string[] =>
+const listSystemContainers = ({ node: { role }, life }: NodeState): readonly string[] =>
   (role === 'controlplane' ? onControlPlanes : onWorkers).filter(
     (name) => !life || !['etcd', 'kubelet'].includes(name),
   );
 
 function ofTalos(_: World, state: NodeState): readonly (readonly string[])[] {
-  return namesOf(state).map((name, index) => [
+  return listSystemContainers(state).map((name, index) => [
     'system',
     name,
     state.life ? '' : `talos/${name}`,
@@ -51,7 +51,7 @@ const bytesEach = 2 ** 25;
 const secondsEach = 900;
 
 /** With `life` on, each container keeps using a few thousandths of a CPU, and its memory fluctuates. */
-function rowOf(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
+function buildStatsRow(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
   const minutes = life ? Math.max(0, now - bootedAt) / 60_000 : 0;
   const seconds = secondsEach * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
   const bytes = bytesEach * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (life ? 1 : 0));
@@ -59,10 +59,10 @@ function rowOf(id: string, at: number, { now }: World, { bootedAt, life }: NodeS
 }
 
 function usesOfKubernetes(world: World, state: NodeState): readonly (readonly string[])[] {
-  const ids = containersOf(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
+  const ids = listSimulatedContainers(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
   // As in the recordings, usage grows with the order in which the pods started.
   const orders = new Map(
-    containersOf(world, state)
+    listSimulatedContainers(world, state)
       .toSorted((a, b) => a.pid - b.pid)
       .map(({ pod }, at) => [pod, at]),
   );
@@ -70,18 +70,18 @@ function usesOfKubernetes(world: World, state: NodeState): readonly (readonly st
     const pod = id.replace(/^└─ /, '').split(':')[0] ?? '';
     const at = 2 * (orders.get(pod) ?? 0) + (id.startsWith('└─') ? 1 : 0);
     // Talos reports zero for the pod's own row.
-    return ['k8s.io', ...(id === pod && state.life ? [id, '0.00', '0'] : rowOf(id, at, world, state))];
+    return ['k8s.io', ...(id === pod && state.life ? [id, '0.00', '0'] : buildStatsRow(id, at, world, state))];
   });
 }
 
 function usesOfTalos(world: World, state: NodeState): readonly (readonly string[])[] {
-  return namesOf(state).map((name, at) => ['system', ...rowOf(name, at, world, state)]);
+  return listSystemContainers(state).map((name, at) => ['system', ...buildStatsRow(name, at, world, state)]);
 }
 
 /** Simulates `stats [-k]`. */
 export async function stats(call: Call): Promise<number> {
-  const rowsOf = call.line.kubernetes ? usesOfKubernetes : usesOfTalos;
-  const answers = await requestAllNodes(call, 'error getting stats', (state) => rowsOf(call.world, state));
+  const buildRows = call.line.kubernetes ? usesOfKubernetes : usesOfTalos;
+  const answers = await requestAllNodes(call, 'error getting stats', (state) => buildRows(call.world, state));
   if (!answers) return 1;
   const rows = answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]));
   call.stdout(table([['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'], ...rows]));

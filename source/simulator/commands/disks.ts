@@ -1,8 +1,8 @@
 import { type Call, fail, requestAllNodes } from '../call.ts';
-import { containersOf } from '../containers.ts';
-import { deviceOf, partitionsOf, systemDiskOf } from '../disks.ts';
+import { listSimulatedContainers } from '../containers.ts';
+import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../disks.ts';
 import { humanBytes, table } from '../go-format.ts';
-import { digestOf } from '../images.ts';
+import { getFakeImageDigest } from '../images.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import type { NodeState, World } from '../world-state.ts';
 
@@ -19,7 +19,7 @@ export async function disks(call: Call): Promise<number> {
     );
     return fail(call, `\`talosctl disks\` is deprecated, please use ${first}, ${second}, ${third} instead`);
   }
-  const answers = await requestAllNodes(call, 'error getting disks', systemDiskOf);
+  const answers = await requestAllNodes(call, 'error getting disks', getSimulatedSystemDisk);
   if (!answers) return 1;
   const rows = answers.map(({ target, value }) => {
     const { id, bytes, busPath, model, serial, wwid, transport } = value;
@@ -42,7 +42,7 @@ interface Mount {
 
 export async function mounts(call: Call): Promise<number> {
   const answers = await requestAllNodes(call, 'error getting interfaces', (state) => [
-    ...mountsOf(state),
+    ...listBaseMounts(state),
     ...(state.life ? madeByLife(call.world, state) : []),
   ]);
   if (!answers) return 1;
@@ -51,12 +51,12 @@ export async function mounts(call: Call): Promise<number> {
   return 0;
 }
 
-function mountsOf({ installed }: NodeState): readonly Mount[] {
+function listBaseMounts({ installed }: NodeState): readonly Mount[] {
   const { ephemeral } = installed;
   const deviceLabelled = (label: string) =>
-    partitionsOf(installed)
+    listSystemPartitions(installed)
       .filter((partition) => partition.label === label)
-      .map((partition) => `/dev/${deviceOf(installed, partition)}`)
+      .map((partition) => `/dev/${getPartitionDevice(installed, partition)}`)
       .join('');
   return [
     { device: '/dev/loop0', bytes: 80_000_000, availableBytes: 0, path: '/' },
@@ -74,13 +74,13 @@ function mountsOf({ installed }: NodeState): readonly Mount[] {
 
 /** A running machine also mounts tmpfs, and /var again for each container's files. */
 function madeByLife(world: World, state: NodeState): readonly Mount[] {
-  const ephemeral = mountsOf(state).find(({ path }) => path === '/var');
+  const ephemeral = listBaseMounts(state).find(({ path }) => path === '/var');
   if (!ephemeral) return [];
   const memory = { device: 'tmpfs', bytes: state.node.memoryMegabytes * 500_000 };
-  const containers = containersOf(world, state).map(({ pid }) => ({
+  const containers = listSimulatedContainers(world, state).map(({ pid }) => ({
     ...ephemeral,
     device: 'overlay',
-    path: `/run/containerd/io.containerd.runtime.v2.task/k8s.io/${digestOf(String(pid)).slice(7)}/rootfs`,
+    path: `/run/containerd/io.containerd.runtime.v2.task/k8s.io/${getFakeImageDigest(String(pid)).slice(7)}/rootfs`,
   }));
   return [
     { ...memory, availableBytes: memory.bytes - 9_000_000, path: '/run' },

@@ -1,7 +1,7 @@
 import { type Call, clientProblem, dialEndpoint, endWith, fail, nodeError, targets, waitForDials } from '../call.ts';
 import { holds } from '../faults.ts';
 import type { LogLine } from '../kernel-lines.ts';
-import { kernelLogOf, type ServiceLog } from '../logs.ts';
+import { getSimulatedKernelLog, type ServiceLog } from '../logs.ts';
 import { seeded } from '../seeded.ts';
 import { brokenStream, follow, remember, signalNotice, subscribe } from '../stream.ts';
 import type { World } from '../world-state.ts';
@@ -68,15 +68,15 @@ export async function dmesg(call: Call): Promise<number> {
 
 function logOn(world: World, target: string): ServiceLog | null {
   const state = world.byName.get(target);
-  return state ? kernelLogOf(world, state) : null;
+  return state ? getSimulatedKernelLog(world, state) : null;
 }
 
 function print(
   { stdout }: Call,
   target: string,
   lines: readonly LogLine[],
-  partOf = (text: string): string => text,
+  truncate = (text: string): string => text,
 ): void {
   const text = lines.map((line) => `${target}: ${line.text}\n`).join('');
-  if (text !== '') stdout(partOf(text));
+  if (text !== '') stdout(truncate(text));
 }

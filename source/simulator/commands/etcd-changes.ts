@@ -1,6 +1,15 @@
-import { type Call, fail, notAuthorized, reachOne, requestAllNodes, roleOf, rpcError, targets } from '../call.ts';
-import { etcdDataOf, infoOf, snapshotOf } from '../etcd-data.ts';
-import { changeRefusal, listedMembers, memberOf, type Refusal } from '../etcd-member.ts';
+import {
+  type Call,
+  fail,
+  getClientRole,
+  notAuthorized,
+  reachOne,
+  requestAllNodes,
+  rpcError,
+  targets,
+} from '../call.ts';
+import { buildSnapshotFile, formatSnapshotInfo, getMemberEtcdData } from '../etcd-data.ts';
+import { changeRefusal, connectToEtcdMember, listedMembers, type Refusal } from '../etcd-member.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
 import { isTalosctlFrom } from '../scenario.ts';
@@ -21,18 +30,18 @@ export async function snapshot(call: Call, path: string): Promise<number> {
   const state = await reachOne(call, 'etcd snapshot');
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, `error reading: ${state.error}`);
-  if (roleOf(call.world) === 'os:reader') return fail(call, `error reading: ${notAuthorized.error}`);
+  if (getClientRole(call.world) === 'os:reader') return fail(call, `error reading: ${notAuthorized.error}`);
   if (state.node.etcdMemberId === null) return fail(call, 'error reading: rpc error: code = Unimplemented');
-  const member = memberOf(state);
+  const member = connectToEtcdMember(state);
   if ('error' in member) return fail(call, `error reading: ${member.error}`);
   if (holds(call.world.faults, 'snapshot-fails', state.node.address)) {
     return fail(call, `error reading: ${brokenStream}`);
   }
-  const data = etcdDataOf(call.world, state);
-  const file = snapshotOf(data);
+  const data = getMemberEtcdData(call.world, state);
+  const file = buildSnapshotFile(data);
   call.files.write(path, file);
   call.stdout(`etcd snapshot saved to "${path}" (${file.length} bytes)\n`);
-  call.stdout(`snapshot info: ${infoOf(data, isTalosctlFrom(13, call.world.scenario) ? 1 : 201)}\n`);
+  call.stdout(`snapshot info: ${formatSnapshotInfo(data, isTalosctlFrom(13, call.world.scenario) ? 1 : 201)}\n`);
   return 0;
 }
 
@@ -41,7 +50,7 @@ export async function forfeitLeadership(call: Call): Promise<number> {
   const answers = await requestAllNodes(
     call,
     '',
-    (state) => changeRefusal(call.world, { byOperator: false }) ?? memberOf(state),
+    (state) => changeRefusal(call.world, { byOperator: false }) ?? connectToEtcdMember(state),
   );
   if (!answers) return 1;
   for (const { state } of answers) {
@@ -62,7 +71,7 @@ export async function defragment(call: Call): Promise<number> {
     const isBroken = state.learner || holds(world.faults, 'defrag-fails', state.node.address);
     const cause = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
     const reason = `failed to defragment etcd: ${cause}`;
-    return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : memberOf(state);
+    return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : connectToEtcdMember(state);
   });
   if (!answers) return 1;
   for (const { state } of answers) {
@@ -83,7 +92,7 @@ export async function disarmAlarms(call: Call): Promise<number> {
   const answers = await requestAllNodes(
     call,
     'error disarming alarms',
-    (state) => changeRefusal(world, { byOperator: true }) ?? memberOf(state),
+    (state) => changeRefusal(world, { byOperator: true }) ?? connectToEtcdMember(state),
   );
   if (!answers) return 1;
   showAlarms(

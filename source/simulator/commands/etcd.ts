@@ -1,7 +1,7 @@
-import { type Call, fail, notAuthorized, requestAllNodes, roleOf, rpcError } from '../call.ts';
-import { listedMembers, type Member, memberOf, type Refusal } from '../etcd-member.ts';
+import { type Call, fail, getClientRole, notAuthorized, requestAllNodes, rpcError } from '../call.ts';
+import { connectToEtcdMember, listedMembers, type Member, type Refusal } from '../etcd-member.ts';
 import { table } from '../go-format.ts';
-import { isTalosctlFrom, minorOf, type SimulatedNode } from '../scenario.ts';
+import { isTalosctlFrom, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
 import type { NodeState, World } from '../world-state.ts';
 import {
   defragment,
@@ -34,9 +34,9 @@ export async function etcd(call: Call): Promise<number> {
 
 /** Up to Talos 1.9.5 and in 1.10.0 `etcd status` and `etcd alarm list` need more than os:reader. */
 function refusal(world: World, { talosVersion }: SimulatedNode): Refusal | null {
-  const minor = minorOf(talosVersion);
+  const minor = parseMinorVersion(talosVersion);
   const closed = minor < 9 || talosVersion === 'v1.10.0' || (minor === 9 && talosVersion !== 'v1.9.6');
-  return roleOf(world) === 'os:reader' && closed ? notAuthorized : null;
+  return getClientRole(world) === 'os:reader' && closed ? notAuthorized : null;
 }
 
 async function status(call: Call): Promise<number> {
@@ -44,7 +44,7 @@ async function status(call: Call): Promise<number> {
   const answers = await requestAllNodes(
     call,
     'error getting status',
-    (state) => refusal(world, state.node) ?? memberOf(state),
+    (state) => refusal(world, state.node) ?? connectToEtcdMember(state),
   );
   if (!answers) return 1;
   const storage = isTalosctlFrom(13, world.scenario);
@@ -62,7 +62,7 @@ async function status(call: Call): Promise<number> {
     String(index - state.raftLag),
     String(state.learner),
     ...(storage ? ['3.6.5', '3.6.0'] : []),
-    errorsOf(world, state, state.etcdStranded ? null : leader).join(', '),
+    listStatusErrors(world, state, state.etcdStranded ? null : leader).join(', '),
   ]);
   call.stdout(table([header, ...rows]));
   return 0;
@@ -74,7 +74,7 @@ function inUse(world: World, state: NodeState): string {
 }
 
 /** IDs are hexadecimal in tables but decimal in the ERRORS column. An alarm ends with a space. */
-function errorsOf({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
+function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
   // Real members repeat every member's alarms. The machines in the recordings reported only their own.
   const raised = (state.life ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
@@ -82,7 +82,7 @@ function errorsOf({ nodes }: World, state: NodeState, leader: string | null): re
   return leader ? raised : [...raised, 'etcdserver: no leader'];
 }
 
-const hostOf = (address: string): string => (address.includes(':') ? `[${address}]` : address);
+const toUrlHost = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 
 /** Each queried node repeats the whole list. */
 async function members(call: Call): Promise<number> {
@@ -91,7 +91,7 @@ async function members(call: Call): Promise<number> {
   // This delay was recorded on a real control plane.
   if (isRefused) await call.wait(3000);
   const answers = await requestAllNodes(call, 'error getting members', (node) => {
-    const member = memberOf(node);
+    const member = connectToEtcdMember(node);
     return 'error' in member || !(isRefused || node.etcdStranded)
       ? member
       : rpcError('Unknown', 'etcdserver: no leader');
@@ -103,8 +103,8 @@ async function members(call: Call): Promise<number> {
       target,
       id,
       hostname,
-      `https://${hostOf(node.address)}:2380`,
-      `https://${hostOf(node.address)}:2379`,
+      `https://${toUrlHost(node.address)}:2380`,
+      `https://${toUrlHost(node.address)}:2379`,
       String(learner),
     ]),
   );
@@ -117,7 +117,7 @@ async function alarms(call: Call): Promise<number> {
   const answers = await requestAllNodes(
     call,
     'error getting alarms',
-    (state) => refusal(world, state.node) ?? memberOf(state),
+    (state) => refusal(world, state.node) ?? connectToEtcdMember(state),
   );
   if (!answers) return 1;
   showAlarms(

@@ -1,5 +1,5 @@
 import { type Call, clientProblem, dialEndpoint, endWith, fail, nodeError, targets } from '../call.ts';
-import { eventId, eventsOf, type RuntimeEvent } from '../events.ts';
+import { eventId, listRuntimeEvents, type RuntimeEvent } from '../events.ts';
 import { brokenStream, follow, remember, signalNotice, subscribe } from '../stream.ts';
 import type { World } from '../world-state.ts';
 
@@ -37,7 +37,7 @@ export async function events(call: Call): Promise<number> {
 
 function sentBy(world: World, target: string, bootedAt: number | null): readonly RuntimeEvent[] {
   const state = world.byName.get(target);
-  return state ? eventsOf(world, state).filter((event) => event.bootedAt === bootedAt) : [];
+  return state ? listRuntimeEvents(world, state).filter((event) => event.bootedAt === bootedAt) : [];
 }
 
 /** Selects the events that `--duration` or `--tail` requests. */

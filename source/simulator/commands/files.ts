@@ -4,18 +4,18 @@ import {
   dialEndpoint,
   endWith,
   fail,
+  getClientRole,
   notAuthorized,
   reachOne,
-  roleOf,
   waitForDials,
 } from '../call.ts';
-import { findFile, rootFiles, type SimulatedFile, totalOf } from '../file-tree.ts';
+import { findFile, getTotalBytes, rootFiles, type SimulatedFile } from '../file-tree.ts';
 import { table } from '../go-format.ts';
 import { bootId, kernelCommandLine, kernelStatistics, loadAverage } from '../kernel.ts';
 import { deviceCounters } from '../links.ts';
 import { subscribe } from '../stream.ts';
 import type { NodeState, World } from '../world-state.ts';
-import { statOf } from './processes.ts';
+import { readProcStat } from './processes.ts';
 
 type Rows = readonly (readonly string[])[];
 
@@ -23,7 +23,7 @@ type Rows = readonly (readonly string[])[];
 async function streamRows(
   call: Call,
   header: readonly string[],
-  rowsOf: (state: NodeState) => Rows | { readonly error: string },
+  buildRows: (state: NodeState) => Rows | { readonly error: string },
 ): Promise<number> {
   const problem = clientProblem(call) ?? (await dialEndpoint(call));
   if (problem) return fail(call, problem);
@@ -35,7 +35,7 @@ async function streamRows(
   const errors: string[] = [];
   const rows = opened.flatMap(({ target, loss }): Rows => {
     const state = call.world.byName.get(target);
-    const reported = loss || !state ? { error: loss?.error ?? '' } : rowsOf(state);
+    const reported = loss || !state ? { error: loss?.error ?? '' } : buildRows(state);
     if (!('error' in reported)) return reported.map((row) => [target, ...row]);
     errors.push(reported.error);
     return [];
@@ -93,7 +93,7 @@ function usedBy(folder: SimulatedFile, levels: number, before = ''): Rows {
   const reported = levels === 0 ? [] : folders.filter((one, at) => isFolderReported(one, folders[at + 1]));
   return reported.flatMap((one) => {
     const name = `${before}${one.name}`;
-    return [...usedBy(one, levels - 1, `${name}/`), [String(totalOf(one)), name]];
+    return [...usedBy(one, levels - 1, `${name}/`), [String(getTotalBytes(one)), name]];
   });
 }
 
@@ -106,7 +106,7 @@ export function usage(call: Call): Promise<number> {
   return streamRows(call, ['SIZE', 'NAME'], (state) => {
     const entryAtPath = findFile(rootFiles(call.world, state), path);
     if (!entryAtPath) return { error: `lstat ${path}: no such file or directory` };
-    return [...usedBy(entryAtPath, levels), [String(totalOf(entryAtPath)), '.']];
+    return [...usedBy(entryAtPath, levels), [String(getTotalBytes(entryAtPath)), '.']];
   });
 }
 
@@ -140,12 +140,13 @@ export async function read(call: Call): Promise<number> {
   const state = await reachOne(call, 'read');
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, `error reading: ${state.error}`);
-  if (roleOf(call.world) !== 'os:admin') return fail(call, `error reading: ${notAuthorized.error}`);
+  if (getClientRole(call.world) !== 'os:admin') return fail(call, `error reading: ${notAuthorized.error}`);
   if (path === defaultEntryFile && state.installed.bootedWithUki) {
     call.stdout(defaultEntry(state));
     return 0;
   }
-  const text = files[path]?.(call.world, state) ?? statOf(call.world, state, path) ?? readFile(call.world, state, path);
+  const text =
+    files[path]?.(call.world, state) ?? readProcStat(call.world, state, path) ?? readFile(call.world, state, path);
   if (typeof text !== 'string') {
     return fail(call, `error reading: rpc error: code = Unknown desc = ${text.error}`);
   }

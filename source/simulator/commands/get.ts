@@ -4,10 +4,10 @@ import {
   clientProblem,
   dialEndpoint,
   fail,
+  getClientRole,
   notAuthorized,
   reach,
   reachEach,
-  roleOf,
   targets,
   waitForDials,
 } from '../call.ts';
@@ -15,7 +15,7 @@ import { multiError, resourceJson, table, timestamp } from '../go-format.ts';
 import { waitingMachine } from '../insecure.ts';
 import { olderServers } from '../older-servers.ts';
 import type { Resource } from '../resource-specs.ts';
-import { cellOf, isSensitive, typesNamed } from '../resource-types.ts';
+import { formatColumnValue, isSensitive, typesNamed } from '../resource-types.ts';
 import { findResourceType, type ResolvedResourceType } from '../resources.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream, follow, signalNotice, subscribe } from '../stream.ts';
@@ -138,7 +138,7 @@ async function versionErrors(call: Call, problem: string | null): Promise<readon
 
 /** This always prints JSON, because talos-tui requests no other format. */
 function watchType(call: Call, type: ResolvedResourceType): Promise<number> | number {
-  if (isSensitive(type) && roleOf(call.world) !== 'os:admin') return fail(call, notAuthorized.error);
+  if (isSensitive(type) && getClientRole(call.world) !== 'os:admin') return fail(call, notAuthorized.error);
   const id = call.line.words[2];
   return watch(call, {
     of: (state, world) => type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id),
@@ -210,7 +210,7 @@ type ResourceLookup =
 
 /** Returns the node's resources of this type, or only the one with `id`. */
 function find(state: NodeState, world: World, type: ResolvedResourceType, id: string | undefined): ResourceLookup {
-  if (isSensitive(type) && roleOf(world) !== 'os:admin') {
+  if (isSensitive(type) && getClientRole(world) !== 'os:admin') {
     return notAuthorized;
   }
   const resources = type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id);
@@ -220,7 +220,7 @@ function find(state: NodeState, world: World, type: ResolvedResourceType, id: st
 }
 
 function asRow(target: string, type: ResolvedResourceType, { id, change, spec }: Resource): string[] {
-  const cells = type.columns.map((column) => cellOf(spec, column));
+  const cells = type.columns.map((column) => formatColumnValue(spec, column));
   return [target, type.namespace, type.display, String(id), String(change.version), ...cells];
 }
 

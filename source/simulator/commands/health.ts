@@ -1,6 +1,6 @@
 import { type Call, fail, reach, reachOne } from '../call.ts';
 import { isTalosctlFrom } from '../scenario.ts';
-import { servicesOf } from '../services.ts';
+import { listSimulatedServices } from '../services.ts';
 import { worldAt } from '../world.ts';
 import type { NodeState, World } from '../world-state.ts';
 
@@ -63,11 +63,11 @@ function all({ controlPlanes, workers }: Omit<HealthScope, 'world'>): readonly s
 function ofNodes(
   world: World,
   addresses: readonly string[],
-  problemOf: (state: NodeState) => string | null,
+  findProblem: (state: NodeState) => string | null,
 ): string | null {
   const problems = addresses.flatMap((address) => {
     const state = reach(world, address);
-    const problem = 'error' in state ? state.error : problemOf(state);
+    const problem = 'error' in state ? state.error : findProblem(state);
     return problem === null ? [] : [`\t* ${address}: ${problem}\n`];
   });
   if (problems.length === 0) return null;
@@ -77,7 +77,7 @@ function ofNodes(
 }
 
 function notRunning(state: NodeState, id: string, { now }: World): string | null {
-  const service = servicesOf(state, now).find((candidate) => candidate.id === id);
+  const service = listSimulatedServices(state, now).find((candidate) => candidate.id === id);
   if (!service) return null;
   if (service.state === 'Running') return service.health === 'OK' ? null : `service is not healthy: ${id}`;
   const message = service.events[0]?.message ?? '';
@@ -138,7 +138,7 @@ const failWith = (call: Call, error: string): number =>
 
 async function waitFor(
   call: Call,
-  { name, problem: problemOf }: HealthCheck,
+  { name, problem: findProblem }: HealthCheck,
   nodes: Omit<HealthScope, 'world'>,
   deadline: number,
 ): Promise<'passed' | 'timeout' | 'ended'> {
@@ -147,7 +147,7 @@ async function waitFor(
   let lastProblem: string | null = null;
   for (;;) {
     const { actions, now } = call.look();
-    const problem = problemOf({ ...nodes, world: worldAt(call.world.scenario, actions, now) });
+    const problem = findProblem({ ...nodes, world: worldAt(call.world.scenario, actions, now) });
     if (problem === null) {
       report('OK');
       return 'passed';

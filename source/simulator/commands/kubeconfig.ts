@@ -4,9 +4,9 @@ import {
   clientProblem,
   dialEndpoint,
   fail,
+  getClientRole,
   notAuthorized,
   reach,
-  roleOf,
   rpcError,
   targets,
   waitForDials,
@@ -45,7 +45,7 @@ async function requestKubeconfig(call: Call): Promise<{ readonly text: string } 
   await waitForDials(call, targets(call));
   const state = reach(world, targets(call)[0] ?? '');
   if ('error' in state) return state;
-  if (roleOf(world) !== 'os:admin') return notAuthorized;
+  if (getClientRole(world) !== 'os:admin') return notAuthorized;
   if (state.node.role !== 'controlplane') {
     return rpcError('Unimplemented', 'kubeconfig is only available on control plane nodes');
   }

@@ -1,5 +1,5 @@
 import { awaitReboot, rebootAction, recordUpgrade } from '../await-reboot.ts';
-import { type Call, fail, notAuthorized, passTime, roleOf, withCurrentWorld } from '../call.ts';
+import { type Call, fail, getClientRole, notAuthorized, passTime, withCurrentWorld } from '../call.ts';
 import { listedMembers } from '../etcd-member.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
@@ -19,7 +19,7 @@ export async function legacyUpgrade(
 ): Promise<number> {
   call.stderr(olderServers(call, [target]));
   if ('error' in state) return fail(call, `"${target}": ${state.error}`);
-  if (roleOf(call.world) !== 'os:admin') {
+  if (getClientRole(call.world) !== 'os:admin') {
     return fail(call, `"${target}": ${notAuthorized.error}`);
   }
   const refused = (reason: string) => fail(call, `"${target}": rpc error: code = Unknown desc = ${reason}`);

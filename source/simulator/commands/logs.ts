@@ -1,6 +1,6 @@
 import { type Call, clientProblem, dialEndpoint, fail, nodeError, targets, waitForDials } from '../call.ts';
 import type { LogLine } from '../kernel-lines.ts';
-import { containerLogOf, keptLines, logOf, type ServiceLog } from '../logs.ts';
+import { getSimulatedContainerLog, getSimulatedServiceLog, keptLines, type ServiceLog } from '../logs.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream, follow, remember, type Subscription, signalNotice, subscribe } from '../stream.ts';
 import type { World } from '../world-state.ts';
@@ -65,7 +65,7 @@ function logOn({ line }: Call, world: World, target: string): ServiceLog | null 
   const [, name = ''] = line.words;
   const state = world.byName.get(target);
   if (!state) return null;
-  return line.kubernetes ? containerLogOf(world, state, name) : logOf(world, state, name);
+  return line.kubernetes ? getSimulatedContainerLog(world, state, name) : getSimulatedServiceLog(world, state, name);
 }
 
 /** A log that the machine does not have is reported like a failed node. */

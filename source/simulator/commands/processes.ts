@@ -39,7 +39,7 @@ interface Running {
 }
 
 /** Each process uses 1 to 5% of a CPU, which fluctuates slightly with `life` on. */
-function secondsOf(at: number, { bootedAt, life }: NodeState, now: number): number {
+function getCpuSeconds(at: number, { bootedAt, life }: NodeState, now: number): number {
   const share = 0.01 * ((at % 5) + 1);
   const uptime = life ? Math.max(0, now - bootedAt) / 1000 : 187_200;
   return share * (uptime + (life ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
@@ -54,7 +54,7 @@ function running({ now }: World, state: NodeState): readonly Running[] {
         pid: pidAt(at),
         parent: parent === null ? 0 : pidAt(parent),
         threads: at + 4,
-        cpuSeconds: secondsOf(at, state, now),
+        cpuSeconds: getCpuSeconds(at, state, now),
         virtualBytes: 2 ** 28 * (at + 1),
         residentBytes: 2 ** 24 * (at + 1),
         command: command.endsWith(' --name') ? `${command} ${hostname}` : command,
@@ -97,16 +97,16 @@ export async function processes(call: Call): Promise<number> {
 }
 
 /** The kernel names a process after the last part of its path. */
-const nameOf = ({ command }: Running): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
+const getProcessName = ({ command }: Running): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
 
-export function pidOf(world: World, state: NodeState, name: string): number | null {
-  return running(world, state).find((one) => nameOf(one) === name)?.pid ?? null;
+export function findPidByName(world: World, state: NodeState, name: string): number | null {
+  return running(world, state).find((one) => getProcessName(one) === name)?.pid ?? null;
 }
 
 /** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
-export function statOf(world: World, state: NodeState, path: string): string | null {
+export function readProcStat(world: World, state: NodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
   const match = running(world, state).find((one) => String(one.pid) === pid);
   if (!match) return null;
-  return `${match.pid} (${nameOf(match)}) S ${match.parent} ${match.pid} ${match.pid} 0 -1 4194560`;
+  return `${match.pid} (${getProcessName(match)}) S ${match.parent} ${match.pid} ${match.pid} 0 -1 4194560`;
 }

@@ -1,6 +1,6 @@
 import { awaitDown, withCut } from '../await-down.ts';
 import { awaitReboot, rebootAction } from '../await-reboot.ts';
-import { type Call, fail, notAuthorized, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
+import { type Call, fail, getClientRole, notAuthorized, reachOne, targets, withCurrentWorld } from '../call.ts';
 import { downLines, shutdownTasks, taskLines } from '../down-lines.ts';
 import { drainFromHere, drainInNode, takes, uncordonFromHere } from '../drain.ts';
 import { holds } from '../faults.ts';
@@ -19,7 +19,7 @@ export async function reboot(heard: Call): Promise<number> {
   const drains = call.line.drain === true && isModern(call);
   if (!drains) call.stderr(olderServers(call, [target]));
   if ('error' in state) return fail(call, `"${target}": ${state.error}`);
-  if (roleOf(call.world) === 'os:reader') return refuse(call, target);
+  if (getClientRole(call.world) === 'os:reader') return refuse(call, target);
   if (!drains) return ['back', 'not waited for'].includes(await rebootNow(call, target, state)) ? 0 : 1;
   if (!(await drainFromHere(call, state))) return 1;
   call.stderr(olderServers(call, [target]));
@@ -68,7 +68,7 @@ export async function rollback(call: Call): Promise<number> {
   const state = await reachOne(call, 'rollback');
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, `error executing rollback: ${state.error}`);
-  if (roleOf(call.world) !== 'os:admin') return fail(call, `error executing rollback: ${notAuthorized.error}`);
+  if (getClientRole(call.world) !== 'os:admin') return fail(call, `error executing rollback: ${notAuthorized.error}`);
   if (state.releases.before === null && state.releases.next === null) {
     const reason = 'rpc error: code = Unknown desc = cannot rollback to next label: no previous boot entry';
     return fail(call, `error executing rollback: ${reason}`);
@@ -91,7 +91,7 @@ export async function shutdown(heard: Call): Promise<number> {
   call.stderr(olderServers(call, [target]));
   if ('error' in state) return failed(state.error);
   const { world } = withCurrentWorld(call);
-  if (roleOf(world) === 'os:reader') {
+  if (getClientRole(world) === 'os:reader') {
     return failed(notAuthorized.error);
   }
   const { pace } = world.scenario;

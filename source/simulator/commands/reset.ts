@@ -1,8 +1,8 @@
 import { awaitDown, withCut } from '../await-down.ts';
-import { type Call, fail, notAuthorized, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
+import { type Call, fail, getClientRole, notAuthorized, reachOne, targets, withCurrentWorld } from '../call.ts';
 import { failureLines, resetTasks, taskLines } from '../down-lines.ts';
 import { olderServers } from '../older-servers.ts';
-import { flagProblem, planReset, recordReset, refusalOf } from '../reset-plan.ts';
+import { findResetRejection, flagProblem, planReset, recordReset } from '../reset-plan.ts';
 
 /** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function reset(heard: Call): Promise<number> {
@@ -22,10 +22,10 @@ export async function reset(heard: Call): Promise<number> {
     return failed(`${state.error}${isStrange ? `\n"${target}": unavailable, retrying...` : ''}`);
   }
   const { world } = withCurrentWorld(call);
-  if (roleOf(world) !== 'os:admin') {
+  if (getClientRole(world) !== 'os:admin') {
     return failed(notAuthorized.error);
   }
-  const refusal = refusalOf(line.power, state);
+  const refusal = findResetRejection(line.power, state);
   if (refusal !== null) return failed(`rpc error: code = Unknown desc = ${refusal}`);
   const plan = planReset(world, state, line.power);
   const { at, takes, backEvery } = recordReset(call, state, plan);

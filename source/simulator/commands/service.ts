@@ -1,9 +1,9 @@
 import type { ServiceAction, ServiceVerb } from '../actions.ts';
-import { type Call, fail, type NodeResponse, notAuthorized, requestAllNodes, roleOf } from '../call.ts';
+import { type Call, fail, getClientRole, type NodeResponse, notAuthorized, requestAllNodes } from '../call.ts';
 import { holds } from '../faults.ts';
 import { duration, table } from '../go-format.ts';
 import { allows, isServiceVerb, serviceTakes } from '../service-actions.ts';
-import { type SimulatedService, servicesOf } from '../services.ts';
+import { listSimulatedServices, type SimulatedService } from '../services.ts';
 import type { NodeState, World } from '../world-state.ts';
 
 const done: Readonly<Record<ServiceVerb, string>> = {
@@ -35,8 +35,8 @@ function planFor(
   id: string,
   verb: ServiceVerb,
 ): ServiceVerb | 'nothing' | { readonly error: string } {
-  if (roleOf(world) === 'os:reader') return notAuthorized;
-  const service = servicesOf(state, world.now).find((one) => one.id === id);
+  if (getClientRole(world) === 'os:reader') return notAuthorized;
+  const service = listSimulatedServices(state, world.now).find((one) => one.id === id);
   if (!service) return refused(`service ${JSON.stringify(id)} not defined`);
   const runs = isUp(service);
   if (verb === 'start' && runs) return 'nothing';
@@ -77,7 +77,9 @@ export async function service(call: Call): Promise<number> {
   const [, id, verb, ...rest] = call.line.words;
   if (rest.length > 0) return fail(call, `accepts at most 2 arg(s), received ${rest.length + 2}`);
   if (id !== undefined && verb !== undefined) return serviceAction(call, id, verb);
-  const answers = await requestAllNodes(call, 'error listing services', (state) => servicesOf(state, call.world.now));
+  const answers = await requestAllNodes(call, 'error listing services', (state) =>
+    listSimulatedServices(state, call.world.now),
+  );
   if (!answers) return 1;
   if (id === undefined) call.stdout(list(answers, call.world.now));
   else {

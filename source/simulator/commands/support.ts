@@ -1,5 +1,5 @@
 import { type Call, clientProblem, dialEndpoint, fail, passTime, reach, targets, waitForDials } from '../call.ts';
-import { type ZippedFile, zipOf } from '../checksums.ts';
+import { createZipArchive, type ZippedFile } from '../checksums.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
 import { serviceIds } from '../services.ts';
@@ -28,7 +28,7 @@ export async function support(call: Call): Promise<number> {
   const collected = await collect(call, problem);
   if (collected === null) return fail(call, 'context canceled');
   const { errors, zipped } = collected;
-  files.write(path, zipOf(zipped));
+  files.write(path, createZipArchive(zipped));
   if (errors.length > 0) call.stderr(`Processed with errors:\n${table([['', 'SOURCE', 'ERROR'], ...errors])}`);
   call.stderr(`Support bundle is written to ${path}\n`);
   return problem === null ? 0 : 1;
@@ -53,7 +53,7 @@ async function collect(call: Call, problem: string | null): Promise<Bundle | nul
     if (!(await passTime(call, collectTime))) return null;
     const hasLogs = !holds(call.world.faults, 'support-fails', state.node.address);
     if (!hasLogs) errors.push(['', target, logsError]);
-    zipped.push(...filesOf(state, target, hasLogs));
+    zipped.push(...listBundleFiles(state, target, hasLogs));
     call.stdout(`    ${collectTime / 1000}s [====================] 100% ${target}: done\n`);
   }
   return { errors, zipped };
@@ -77,7 +77,7 @@ const ofNode = [
 ];
 
 /** The names are those in a real bundle (siderolabs/go-talos-support, support/collectors/collectors.go). */
-function filesOf({ node }: NodeState, target: string, hasLogs: boolean): readonly ZippedFile[] {
+function listBundleFiles({ node }: NodeState, target: string, hasLogs: boolean): readonly ZippedFile[] {
   const ofServices = serviceIds(node).flatMap((id) => [
     ...(hasLogs ? [`service-logs/${id}.log`] : []),
     `service-logs/${id}.state`,

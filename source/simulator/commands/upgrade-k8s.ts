@@ -1,4 +1,4 @@
-import { type Call, fail, reachOne, roleOf } from '../call.ts';
+import { type Call, fail, getClientRole, reachOne } from '../call.ts';
 import type { FaultName } from '../fault-catalogue.ts';
 import type { Fields } from '../generate/documents.ts';
 import { staticPods } from '../static-pods.ts';
@@ -27,7 +27,7 @@ export async function upgradeKubernetes(call: Call): Promise<number> {
   const state = await reachOne(call, 'upgrade-k8s');
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, state.error);
-  if (roleOf(world) !== 'os:admin') {
+  if (getClientRole(world) !== 'os:admin') {
     return fail(call, 'rpc error: code = PermissionDenied desc = not authorized');
   }
   const { to, dryRun, proxyImage } = line.kubernetesUpgrade;
@@ -39,7 +39,7 @@ export async function upgradeKubernetes(call: Call): Promise<number> {
     const minor = to.replace(/\.\d+$/, '');
     return fail(call, `unsupported upgrade path ${minor}->${minor} (from "${to}" to "${to}")`);
   }
-  const { patchNode, kindsOf } = await import('../apply/node-configuration.ts');
+  const { patchNode, listActiveDocumentKinds } = await import('../apply/node-configuration.ts');
   const isEach = (message: string): void => {
     for (const { node } of planes) call.stdout(` > ${JSON.stringify(node.address)}: ${message}\n`);
   };
@@ -50,7 +50,7 @@ export async function upgradeKubernetes(call: Call): Promise<number> {
   call.stdout(`updating kube-proxy to version ${JSON.stringify(to)}\n`);
   const image = `${proxyImage ?? 'registry.k8s.io/kube-proxy'}:v${to}`;
   for (const plane of planes) {
-    const isNew = kindsOf(call, plane).includes('KubeProxyConfig');
+    const isNew = listActiveDocumentKinds(call, plane).includes('KubeProxyConfig');
     const patch: Fields = isNew
       ? { apiVersion: 'v1alpha1', kind: 'KubeProxyConfig', image }
       : { cluster: { proxy: { image } } };

@@ -1,12 +1,21 @@
 import { withCut } from '../await-down.ts';
 import { awaitReboot, rebootAction, recordUpgrade } from '../await-reboot.ts';
-import { type Call, fail, notAuthorized, passTime, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
+import {
+  type Call,
+  fail,
+  getClientRole,
+  notAuthorized,
+  passTime,
+  reachOne,
+  targets,
+  withCurrentWorld,
+} from '../call.ts';
 import { drainFromHere, uncordonFromHere } from '../drain.ts';
 import { holds } from '../faults.ts';
-import { digestOf, pullProblem } from '../images.ts';
+import { getFakeImageDigest, pullProblem } from '../images.ts';
 import { olderServers } from '../older-servers.ts';
-import { versionOf } from '../releases.ts';
-import { isTalosctlFrom, minorOf } from '../scenario.ts';
+import { parseInstallerVersion } from '../releases.ts';
+import { isTalosctlFrom, parseMinorVersion } from '../scenario.ts';
 import { signalNotice } from '../stream.ts';
 import type { NodeState } from '../world-state.ts';
 import { legacyUpgrade } from './legacy-upgrade.ts';
@@ -36,7 +45,7 @@ export async function upgrade(heard: Call): Promise<number> {
   return fromHere(call, target, state, image);
 }
 
-const isOld = ({ node }: NodeState) => minorOf(node.talosVersion) < 13;
+const isOld = ({ node }: NodeState) => parseMinorVersion(node.talosVersion) < 13;
 
 async function fromHere(call: Call, target: string, state: NodeState, image: string): Promise<number> {
   const { address } = state.node;
@@ -48,7 +57,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
   }
   if (!isGoing) return interrupted();
   call.record({ at: call.look().now, image, namespace: 'system', node: address });
-  call.stderr(`${target}: pulled image ${image}@${digestOf(image)}\n`);
+  call.stderr(`${target}: pulled image ${image}@${getFakeImageDigest(image)}\n`);
   const installed = await install(call, target, state, image);
   if (installed === 'ended') return interrupted();
   if (installed === 'failed') {
@@ -70,7 +79,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
 /** Returns the RPC's error, or null if the image can be pulled. */
 function findPullError(call: Call, state: NodeState, image: string): string | null {
   const { world } = withCurrentWorld(call);
-  if (roleOf(world) !== 'os:admin') return notAuthorized.error;
+  if (getClientRole(world) !== 'os:admin') return notAuthorized.error;
   const isBroken = holds(world.faults, 'upgrade-pull-fails', state.node.address);
   const missing = `failed to resolve reference "${image}": ${image}: not found`;
   const problem = isBroken ? missing : pullProblem(world, state, image);
@@ -89,7 +98,7 @@ async function install(
     const now = new Date(call.look().now).toISOString().slice(0, 19);
     return `${now.replaceAll('-', '/').replace('T', ' ')} ${line}`;
   };
-  const version = versionOf(image) ?? node.talosVersion;
+  const version = parseInstallerVersion(image) ?? node.talosVersion;
   const disk = `/dev/${installed.systemDisk}`;
   const isUki = installed.bootedWithUki === true;
   const kernel = `/usr/install/${node.architecture}/vmlinuz.efi to /boot/EFI/Linux/Talos-${version}.efi`;

@@ -6,21 +6,21 @@ import { multiError } from '../go-format.ts';
 import type { TalosctlVersion } from '../scenario.ts';
 import {
   type Fields,
+  getDocumentKind,
   isFields,
-  kindOf,
   type Problem,
   parseDocuments,
   patched,
-  problemsOf,
+  validateTalosDocuments,
   writeDocuments,
 } from './documents.ts';
 import {
+  generateFakeTalosconfig,
   machineDocuments,
   missingSecret,
   newSecrets,
   type Role,
   secretsIn,
-  talosconfigOf,
   type Wanted,
 } from './machine.ts';
 import { type Options, readOptions } from './options.ts';
@@ -78,7 +78,7 @@ function genSecrets(argv: readonly string[], desk: Desk): string | null {
   const given = options.last('--from-controlplane-config');
   const documents = given === null ? [] : readFile(given, desk);
   if ('problem' in documents) return documents.problem;
-  const main = documents.find((one) => kindOf(one) === '');
+  const main = documents.find((one) => getDocumentKind(one) === '');
   const file = options.last('--output-file') ?? 'secrets.yaml';
   const text = asYaml(main ? secretsIn(main) : newSecrets());
   if (file !== '-') return written(desk, file, text, 0o600, options);
@@ -127,7 +127,7 @@ function genConfig(argv: readonly string[], desk: Desk): string | null {
   const secrets = secretsFor(options, desk);
   if ('problem' in secrets) return String(secrets.problem);
   desk.stderr('generating PKI and tokens\n');
-  const wanted = wantedOf({ clusterName, endpoint, secrets }, options, desk);
+  const wanted = toGenConfigOptions({ clusterName, endpoint, secrets }, options, desk);
   return writeOutputs(types.length > 0 ? types : outputTypes, wanted, options, desk);
 }
 
@@ -156,7 +156,7 @@ function secretsFor(options: Options, { files }: Desk): Fields | Problem {
   return bundle;
 }
 
-function wantedOf(
+function toGenConfigOptions(
   named: Pick<Wanted, 'clusterName' | 'endpoint' | 'secrets'>,
   options: Options,
   { talosctlVersion }: Desk,
@@ -178,7 +178,8 @@ function writeOutputs(types: readonly string[], wanted: Wanted, options: Options
   if (output === '-' && types.length > 1) return "can't use multiple output types with stdout";
   const texts = new Map<string, string>();
   for (const type of outputTypes.filter((one) => types.includes(one))) {
-    const text = type === 'talosconfig' ? asYaml(talosconfigOf(wanted)) : configText(wanted, type, options, desk);
+    const text =
+      type === 'talosconfig' ? asYaml(generateFakeTalosconfig(wanted)) : configText(wanted, type, options, desk);
     if (typeof text !== 'string') return text.problem;
     const name = type === 'talosconfig' ? type : `${type}.yaml`;
     const isFile = output !== null && types.length === 1;
@@ -265,7 +266,7 @@ function validate(argv: readonly string[], desk: Desk): string | null {
   const documents = readFile(file, desk);
   if ('problem' in documents) return documents.problem;
   if (!['metal', 'cloud', 'container'].includes(mode)) return `unknown runtime mode: ${JSON.stringify(mode)}`;
-  const problems = problemsOf(documents, mode);
+  const problems = validateTalosDocuments(documents, mode);
   if (problems.length > 0) return multiError(problems);
   desk.stdout(`${file} is valid for ${mode} mode\n`);
   return null;

@@ -20,7 +20,7 @@ export function textAt(value: unknown, ...path: readonly string[]): string | nul
 }
 
 /** Returns an empty string for the main (v1alpha1) document, which has no kind. */
-export const kindOf = (document: Fields): string => textAt(document, 'kind') ?? '';
+export const getDocumentKind = (document: Fields): string => textAt(document, 'kind') ?? '';
 
 /**
  * Parses a machine configuration or patch, and rejects fields and kinds that Talos does not know.
@@ -40,7 +40,7 @@ export function parseDocuments(text: string, minor?: number): readonly Fields[] 
     const unknown = unknownIn(value, minor);
     if (unknown === null) continue;
     const line = documents[at]?.range[0] ?? 0;
-    const kind = kindOf(value);
+    const kind = getDocumentKind(value);
     const name = kind === '' ? '/v1alpha1/' : `v1alpha1/${kind}/${textAt(value, 'name') ?? ''}`;
     const place = `${name} (line ${text.slice(0, line).split('\n').length})`;
     return { problem: `error decoding document ${place}: ${unknown}` };
@@ -118,11 +118,11 @@ const nested = (steps: readonly string[], value: unknown): Fields =>
   steps.reduceRight<unknown>((inner, step) => ({ [step]: inner }), value) as Fields;
 
 /** Returns the main document, with values from Talos 1.14 documents merged in at their old paths. */
-export function mainOf(documents: readonly Fields[]): Fields {
-  const own = documents.find((document) => kindOf(document) === '') ?? {};
+export function buildMainDocument(documents: readonly Fields[]): Fields {
+  const own = documents.find((document) => getDocumentKind(document) === '') ?? {};
   return Object.entries(places).reduce((main, [place, source]) => {
     const [kind, field = ''] = source.split(' ');
-    const document = documents.find((one) => kindOf(one) === kind);
+    const document = documents.find((one) => getDocumentKind(one) === kind);
     const value = valueAt(document, ...field.split('.'));
     return value === undefined ? main : mergedFields(main, nested(place.split('.'), value), '');
   }, own);
@@ -130,7 +130,7 @@ export function mainOf(documents: readonly Fields[]): Fields {
 
 /** Returns Talos's error for the first unknown kind or section, or null if everything is known. */
 function unknownIn(document: Fields, minor = 14): string | null {
-  const kind = kindOf(document);
+  const kind = getDocumentKind(document);
   const isKnown = kinds.includes(kind) || (minor >= 14 && newKinds.includes(kind));
   if (kind !== '') return isKnown ? null : `"${kind}" "v1alpha1": not registered`;
   const unknown = Object.entries(known).flatMap(([path, names]) => {
@@ -154,7 +154,7 @@ const named: Readonly<Record<string, string>> = {
   'cluster.apiServer.admissionControl': 'name',
 };
 
-const idOf = (document: Fields): string => `${kindOf(document)}/${textAt(document, 'name') ?? ''}`;
+const getDocumentKey = (document: Fields): string => `${getDocumentKind(document)}/${textAt(document, 'name') ?? ''}`;
 
 const isDeletion = (value: unknown): boolean => isFields(value) && value.$patch === 'delete';
 
@@ -162,7 +162,7 @@ const isDeletion = (value: unknown): boolean => isFields(value) && value.$patch 
 export function patched(documents: readonly Fields[], patch: readonly Fields[]): readonly Fields[] {
   const result = [...documents];
   for (const one of patch) {
-    const at = result.findIndex((document) => idOf(document) === idOf(one));
+    const at = result.findIndex((document) => getDocumentKey(document) === getDocumentKey(one));
     const found = result[at];
     if (found === undefined) {
       if (!isDeletion(one)) result.push(one);
@@ -205,9 +205,9 @@ function mergedLists(
 }
 
 /** Returns the errors that Talos finds in a complete configuration, or none if it is valid. */
-export function problemsOf(documents: readonly Fields[], mode: string): readonly string[] {
-  if (!documents.some((document) => kindOf(document) === '')) return [];
-  const main = mainOf(documents);
+export function validateTalosDocuments(documents: readonly Fields[], mode: string): readonly string[] {
+  if (!documents.some((document) => getDocumentKind(document) === '')) return [];
+  const main = buildMainDocument(documents);
   if (!isFields(main.machine)) return ['machine instructions are required'];
   const role = textAt(main, 'machine', 'type');
   return [
@@ -218,7 +218,7 @@ export function problemsOf(documents: readonly Fields[], mode: string): readonly
       : []),
     ...roleProblems(main, role),
     ...hostnameProblems(documents),
-    ...documents.flatMap((one) => bothForms(documents, kindOf(one))),
+    ...documents.flatMap((one) => bothForms(documents, getDocumentKind(one))),
   ];
 }
 
@@ -234,7 +234,7 @@ const excluded: Readonly<Record<string, readonly [words: string, place: string]>
 
 function bothForms(documents: readonly Fields[], kind: string): readonly string[] {
   const [label, place = ''] = excluded[kind] ?? [];
-  const old = documents.find((one) => kindOf(one) === '');
+  const old = documents.find((one) => getDocumentKind(one) === '');
   const isBoth = label !== undefined && valueAt(old, ...place.split('.')) !== undefined;
   return isBoth ? [`${label} is already set in v1alpha1 config (.${place})`] : [];
 }
@@ -266,9 +266,9 @@ function roleProblems(main: Fields, role: string | null): readonly string[] {
 }
 
 function hostnameProblems(documents: readonly Fields[]): readonly string[] {
-  const own = documents.find((document) => kindOf(document) === 'HostnameConfig');
+  const own = documents.find((document) => getDocumentKind(document) === 'HostnameConfig');
   if (!own) return [];
-  const main = documents.find((document) => kindOf(document) === '');
+  const main = documents.find((document) => getDocumentKind(document) === '');
   const hostname = textAt(own, 'hostname');
   const isBoth = hostname !== null && own.auto !== undefined && own.auto !== 'off';
   return [

@@ -27,25 +27,25 @@ export function machineDocuments(wanted: Wanted, role: Role): readonly Fields[] 
     version: 'v1alpha1',
     debug: false,
     persist: true,
-    machine: machineOf(wanted, role),
-    cluster: clusterOf(wanted, role),
+    machine: buildMachineSection(wanted, role),
+    cluster: buildClusterSection(wanted, role),
   };
   if (wanted.contract < firstWithHostname) return [main];
   return [main, { apiVersion: 'v1alpha1', kind: 'HostnameConfig', auto: 'stable' }];
 }
 
 /** A worker gets the certificate but not the key. */
-function authorityOf({ secrets }: Wanted, name: string, role: Role): Fields {
+function getAuthorityFields({ secrets }: Wanted, name: string, role: Role): Fields {
   const at = (part: string) => valueAt(secrets, 'certs', name, part);
   return { crt: at('crt'), key: role === 'controlplane' ? at('key') : '' };
 }
 
-function machineOf(wanted: Wanted, role: Role): Fields {
+function buildMachineSection(wanted: Wanted, role: Role): Fields {
   const { secrets, additionalNames, kubernetesVersion, installDisk, installImage } = wanted;
   return {
     type: role,
     token: valueAt(secrets, 'trustdinfo', 'token'),
-    ca: authorityOf(wanted, 'os', role),
+    ca: getAuthorityFields(wanted, 'os', role),
     certSANs: additionalNames,
     kubelet: {
       image: `ghcr.io/siderolabs/kubelet:v${kubernetesVersion}`,
@@ -65,7 +65,7 @@ function machineOf(wanted: Wanted, role: Role): Fields {
   };
 }
 
-function clusterOf(wanted: Wanted, role: Role): Fields {
+function buildClusterSection(wanted: Wanted, role: Role): Fields {
   const { secrets, endpoint, clusterName, dnsDomain, discovery } = wanted;
   return {
     id: valueAt(secrets, 'cluster', 'id'),
@@ -77,13 +77,13 @@ function clusterOf(wanted: Wanted, role: Role): Fields {
     ...(role === 'controlplane' && {
       secretboxEncryptionSecret: valueAt(secrets, 'secrets', 'secretboxencryptionsecret'),
     }),
-    ca: authorityOf(wanted, 'k8s', role),
+    ca: getAuthorityFields(wanted, 'k8s', role),
     ...(role === 'controlplane' && controlPlaneParts(wanted)),
     discovery: {
       enabled: discovery,
       ...(discovery && { registries: { kubernetes: { disabled: true }, service: {} } }),
     },
-    ...(role === 'controlplane' && { etcd: { ca: authorityOf(wanted, 'etcd', role) } }),
+    ...(role === 'controlplane' && { etcd: { ca: getAuthorityFields(wanted, 'etcd', role) } }),
   };
 }
 
@@ -91,7 +91,7 @@ function controlPlaneParts(wanted: Wanted): Fields {
   const { secrets, kubernetesVersion } = wanted;
   const image = (name: string) => ({ image: `registry.k8s.io/${name}:v${kubernetesVersion}` });
   return {
-    aggregatorCA: authorityOf(wanted, 'k8saggregator', 'controlplane'),
+    aggregatorCA: getAuthorityFields(wanted, 'k8saggregator', 'controlplane'),
     serviceAccount: { key: valueAt(secrets, 'certs', 'k8sserviceaccount', 'key') },
     apiServer: {
       ...image('kube-apiserver'),
@@ -123,7 +123,7 @@ const podSecurity = {
 };
 
 /** The certificate in this talosconfig works only with the practice cluster. */
-export function talosconfigOf({ clusterName, secrets }: Wanted): Fields {
+export function generateFakeTalosconfig({ clusterName, secrets }: Wanted): Fields {
   const own = Buffer.from(`FAKE-SECRET-client-of-${clusterName}`).toString('base64');
   const context = { endpoints: [], ca: valueAt(secrets, 'certs', 'os', 'crt'), crt: own, key: own };
   return { context: clusterName, contexts: { [clusterName]: context } };

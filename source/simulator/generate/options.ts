@@ -51,8 +51,8 @@ function readOne(argv: readonly string[], at: number, reading: Reading): number 
   const { words, values, valued, switches } = reading;
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
-  const choice = longNameOf(flag, switches);
-  const name = longNameOf(flag, valued);
+  const choice = findLongFlag(flag, switches);
+  const name = findLongFlag(flag, valued);
   if (choice !== null) values.set(choice, [rest[0] ?? 'true']);
   else if (name === null && word.startsWith('-') && word !== '-') return `unknown flag: ${flag}`;
   else if (name === null) words.push(word);
@@ -63,6 +63,6 @@ function readOne(argv: readonly string[], at: number, reading: Reading): number 
   return rest.length > 0 ? 1 : 2;
 }
 
-function longNameOf(flag: string, names: Names): string | null {
+function findLongFlag(flag: string, names: Names): string | null {
   return Object.entries(names).find(([long, short]) => flag === long || flag === short)?.[0] ?? null;
 }

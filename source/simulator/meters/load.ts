@@ -28,7 +28,7 @@ const turn = 2 * Math.PI;
 const offsets = new Map<string, number>();
 
 /** Returns the time in seconds, offset per machine so that the nodes' loads do not move in step. */
-function secondsOf({ address, bootedAt }: Machine, at: number): number {
+function getLocalSeconds({ address, bootedAt }: Machine, at: number): number {
   const offset = offsets.get(address) ?? seeded(address, 'load') % 100_000;
   offsets.set(address, offset);
   return (at - bootedAt) / 1000 + offset;
@@ -43,7 +43,7 @@ function doneBy({ period, length, height }: Job, seconds: number): number {
 
 /** Returns how long one core was busy. `from` and `to` are in ms since the epoch. */
 export function busySeconds(node: Machine, from: number, to: number): number {
-  const [begin, end] = [secondsOf(node, from), secondsOf(node, to)];
+  const [begin, end] = [getLocalSeconds(node, from), getLocalSeconds(node, to)];
   const base = node.load / 2;
   const done = jobs.reduce((sum, job) => sum + doneBy(job, end) - doneBy(job, begin), 0);
   return base * (end - begin) + (1 - base) * done;
@@ -51,7 +51,7 @@ export function busySeconds(node: Machine, from: number, to: number): number {
 
 /** Memory use drifts slowly, and grows during the first hour after a boot. */
 export function memoryShare(node: Machine, uptimeMs: number, at: number): number {
-  const wave = (period: number): number => Math.sin((turn * secondsOf(node, at)) / period);
+  const wave = (period: number): number => Math.sin((turn * getLocalSeconds(node, at)) / period);
   const waves = 0.05 * wave(31_000) + 0.03 * wave(9700) + 0.015 * wave(4100) + 0.01 * wave(1300);
   const cold = uptimeMs < 0 ? 0 : Math.exp(-uptimeMs / 1_800_000);
   return (0.3 + node.load / 2 + waves) * (1 - 0.6 * cold);

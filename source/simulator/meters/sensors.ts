@@ -1,4 +1,4 @@
-import { machineOf } from '../hardware.ts';
+import { getSystemInformation } from '../hardware.ts';
 import type { NodeState } from '../world-state.ts';
 import { busySeconds } from './load.ts';
 
@@ -15,12 +15,12 @@ const nvme: SimulatedChip = {
 };
 
 /** The ARM machines are virtual and have no sensors. AMD's chip reports no critical temperature. */
-export function chipsOf(state: NodeState, now: number): readonly SimulatedChip[] {
+export function listSensorChips(state: NodeState, now: number): readonly SimulatedChip[] {
   const { node, life } = state;
   if (node.architecture === 'arm64') return [];
   const load = life ? busySeconds(node, now - 60_000, now) / 60 : node.load;
   const input = (idle: number): number => 1000 * Math.round(idle + 35 * load);
-  const cpu: SimulatedChip = machineOf(state).processor.startsWith('AMD')
+  const cpu: SimulatedChip = getSystemInformation(state).processor.startsWith('AMD')
     ? {
         path: ['pci0000:00', '0000:00:18.3', 'hwmon', 'hwmon1'],
         files: { name: 'k10temp', temp1_label: 'Tctl', temp1_input: input(46) },

@@ -3,8 +3,8 @@ import {
   type Conditions,
   type Guard,
   isRunning,
-  metadataOf,
   type Placements,
+  parseNamespacedName,
   suffers,
   type Workload,
 } from './workloads.ts';
@@ -98,14 +98,14 @@ export function cephResources(recovery: Recovery, pods: Placements, now: Conditi
   return {
     cephclusters: [
       {
-        metadata: metadataOf('rook-ceph/rook-ceph'),
+        metadata: parseNamespacedName('rook-ceph/rook-ceph'),
         spec: { mon: { count: size }, disruptionManagement: { managePodBudgets: true } },
         status: { phase: 'Ready', ceph: { ...ceph, lastChecked } },
       },
     ],
     cephblockpools: [
       {
-        metadata: metadataOf('rook-ceph/replicapool'),
+        metadata: parseNamespacedName('rook-ceph/replicapool'),
         spec: { failureDomain: 'host', replicated: { size } },
       },
     ],

@@ -2,12 +2,12 @@ import {
   application,
   type Conditions,
   type Guard,
+  getClaimVolumeName,
+  getPodPlacement,
   isRunning,
-  metadataOf,
   type Placements,
-  placementOf,
+  parseNamespacedName,
   suffers,
-  volumeNameOf,
   type Workload,
 } from './workloads.ts';
 
@@ -41,7 +41,7 @@ const isFaulted = (claim: string, now: Conditions): boolean => claim === documen
 
 function attachedNode(claim: string, pods: Placements, now: Conditions): string | null {
   const user = longhornPods(now).find((pod) => pod.claim === claim);
-  return user && !isFaulted(claim, now) ? placementOf(pods, user).attachedTo : null;
+  return user && !isFaulted(claim, now) ? getPodPlacement(pods, user).attachedTo : null;
 }
 
 const percentPerTick = 9;
@@ -92,7 +92,7 @@ export function longhornGuards(all: Replicas, pods: Placements, now: Conditions)
 const named = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
 
 function volumeObjects(claim: string, stored: readonly Replica[], pods: Placements, now: Conditions, at: string) {
-  const volumeName = volumeNameOf(claim);
+  const volumeName = getClaimVolumeName(claim);
   const node = attachedNode(claim, pods, now);
   const replicas = now.hosts.map((host, index) => ({
     host,
@@ -103,7 +103,7 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
   const isLost = isFaulted(claim, now) || (node !== null && good === 0);
   const isAttached = node !== null && !isLost;
   const whileAttached = good === replicas.length ? 'healthy' : 'degraded';
-  const { namespace, name: pvcName } = metadataOf(claim);
+  const { namespace, name: pvcName } = parseNamespacedName(claim);
   const rebuilds = replicas.flatMap(({ replica: progress }, index) =>
     typeof progress === 'number' && isAttached
       ? [[`tcp://10.244.${index}.7:10000`, { isRebuilding: true, progress, state: 'in_progress', error: '' }]]

@@ -2,8 +2,15 @@ import type { World } from '../world-state.ts';
 import { cephClaim, cephGuards, cephResources } from './ceph.ts';
 import { longhornGuards, longhornResources } from './longhorn.ts';
 import { postgresGuards, postgresResources } from './postgres.ts';
-import { hasStorage, type Operators, operatorsAt, tickOf, workloadsOf } from './replay.ts';
-import { isRunning, metadataOf, placementOf, timestampOf, volumeNameOf, type Workload } from './workloads.ts';
+import { getOperatorTickMs, hasStorage, listStorageWorkloads, type Operators, operatorsAt } from './replay.ts';
+import {
+  getClaimVolumeName,
+  getPodPlacement,
+  isRunning,
+  parseNamespacedName,
+  toKubernetesTimestamp,
+  type Workload,
+} from './workloads.ts';
 
 /** The real Rook checks Ceph once a minute. The practice cluster does so more often. */
 const ticksBetweenChecks = 15;
@@ -14,12 +21,13 @@ type Resources = Readonly<Record<string, readonly object[]>>;
 const customResources: Readonly<Record<string, (world: World) => Resources>> = {
   'longhorn.io/v1beta2': (world) => {
     const { replicas, pods, conditions } = operatorsAt(world, world.now);
-    return longhornResources(replicas, pods, conditions, timestampOf(world.scenario.startedAt));
+    return longhornResources(replicas, pods, conditions, toKubernetesTimestamp(world.scenario.startedAt));
   },
   'ceph.rook.io/v1': (world) => {
-    const checkedAt = world.now - ((world.now - world.scenario.startedAt) % (ticksBetweenChecks * tickOf(world)));
+    const checkedAt =
+      world.now - ((world.now - world.scenario.startedAt) % (ticksBetweenChecks * getOperatorTickMs(world)));
     const { recovery, pods, conditions } = operatorsAt(world, checkedAt);
-    return cephResources(recovery, pods, conditions, timestampOf(checkedAt));
+    return cephResources(recovery, pods, conditions, toKubernetesTimestamp(checkedAt));
   },
   'postgresql.cnpg.io/v1': (world) => {
     const { primary, pods, conditions } = operatorsAt(world, world.now);
@@ -39,16 +47,16 @@ const ifInstalled =
   (world: World): readonly Item[] =>
     hasStorage(world) ? list(operatorsAt(world, world.now)) : [];
 
-const claimOf = ({ claim, id, owner }: Workload): string | null => claim ?? (owner === 'Cluster' ? id : null);
+const getClaimId = ({ claim, id, owner }: Workload): string | null => claim ?? (owner === 'Cluster' ? id : null);
 
 export const storagePods = ifInstalled((operators) =>
-  workloadsOf(operators).flatMap((pod) => {
+  listStorageWorkloads(operators).flatMap((pod) => {
     const { id, owner, labels, graceSeconds = 30 } = pod;
-    const { node } = placementOf(operators.pods, pod);
+    const { node } = getPodPlacement(operators.pods, pod);
     // Longhorn creates no instance manager for a cordoned node.
     if (node === null && owner === 'InstanceManager') return [];
-    const claim = claimOf(pod);
-    const metadata = metadataOf(id);
+    const claim = getClaimId(pod);
+    const metadata = parseNamespacedName(id);
     return {
       metadata: {
         ...metadata,
@@ -58,7 +66,7 @@ export const storagePods = ifInstalled((operators) =>
       spec: {
         ...(node !== null && { nodeName: node }),
         terminationGracePeriodSeconds: graceSeconds,
-        volumes: claim ? [{ name: 'data', persistentVolumeClaim: { claimName: metadataOf(claim).name } }] : [],
+        volumes: claim ? [{ name: 'data', persistentVolumeClaim: { claimName: parseNamespacedName(claim).name } }] : [],
       },
       status: {
         phase: node === null ? 'Pending' : 'Running',
@@ -69,24 +77,24 @@ export const storagePods = ifInstalled((operators) =>
 );
 
 export const persistentVolumes = ifInstalled((operators) =>
-  workloadsOf(operators).flatMap((pod) => {
-    const claim = claimOf(pod);
+  listStorageWorkloads(operators).flatMap((pod) => {
+    const claim = getClaimId(pod);
     if (claim === null) return [];
     const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [pod.home] }];
     const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
     return {
-      metadata: { name: volumeNameOf(claim) },
-      spec: { claimRef: metadataOf(claim), ...(pod.claim === undefined && { nodeAffinity }) },
+      metadata: { name: getClaimVolumeName(claim) },
+      spec: { claimRef: parseNamespacedName(claim), ...(pod.claim === undefined && { nodeAffinity }) },
       status: { phase: 'Bound' },
     };
   }),
 );
 
 export const volumeAttachments = ifInstalled((operators) =>
-  workloadsOf(operators).flatMap((pod) => {
-    const { attachedTo: nodeName } = placementOf(operators.pods, pod);
+  listStorageWorkloads(operators).flatMap((pod) => {
+    const { attachedTo: nodeName } = getPodPlacement(operators.pods, pod);
     if (pod.claim === undefined || nodeName === null) return [];
-    const persistentVolumeName = volumeNameOf(pod.claim);
+    const persistentVolumeName = getClaimVolumeName(pod.claim);
     const attacher = pod.claim === cephClaim ? 'rook-ceph.rbd.csi.ceph.com' : 'driver.longhorn.io';
     return {
       metadata: { name: `csi-${persistentVolumeName}-${nodeName}` },
@@ -104,7 +112,7 @@ function countedGuards(operators: Operators) {
     ...cephGuards(recovery, conditions),
     ...postgresGuards(primary, conditions),
   ].map(({ id, labels, rule }) => {
-    const covered = workloadsOf(operators).filter((pod) =>
+    const covered = listStorageWorkloads(operators).filter((pod) =>
       Object.entries(labels).every(([key, value]) => pod.labels[key] === value),
     );
     const healthy = covered.filter((pod) => isRunning(pods, pod)).length;
@@ -115,7 +123,7 @@ function countedGuards(operators: Operators) {
 
 export const storageBudgets = ifInstalled((operators) =>
   countedGuards(operators).map(({ id, labels, rule, covered, healthy, desired }) => ({
-    metadata: metadataOf(id),
+    metadata: parseNamespacedName(id),
     spec: { ...rule, selector: { matchLabels: labels } },
     status: {
       currentHealthy: healthy,
@@ -129,14 +137,14 @@ export const storageBudgets = ifInstalled((operators) =>
 /** Returns all pods, each with the budget that currently blocks its eviction, if any. */
 export const guardedPods = ifInstalled((operators) => {
   const guards = countedGuards(operators);
-  return workloadsOf(operators).map((pod) => {
+  return listStorageWorkloads(operators).map((pod) => {
     // Evicting a pod that is not ready does not count against its budget.
     const cost = isRunning(operators.pods, pod) ? 1 : 0;
     const holder = guards.find((one) => one.covered.includes(pod.id) && one.healthy - cost < one.desired);
     return {
       id: pod.id,
-      node: placementOf(operators.pods, pod).node,
-      heldBy: holder ? { ...holder, name: metadataOf(holder.id).name } : null,
+      node: getPodPlacement(operators.pods, pod).node,
+      heldBy: holder ? { ...holder, name: parseNamespacedName(holder.id).name } : null,
     };
   });
 });

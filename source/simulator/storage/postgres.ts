@@ -2,8 +2,8 @@ import {
   type Conditions,
   type Guard,
   isRunning,
-  metadataOf,
   type Placements,
+  parseNamespacedName,
   restarted,
   takesPods,
   type Workload,
@@ -22,7 +22,7 @@ interface Database extends Primary {
   readonly hosts: readonly string[];
 }
 
-const shopOf = (primary: Primary, { hosts }: Conditions): Database => ({
+const buildShopDatabase = (primary: Primary, { hosts }: Conditions): Database => ({
   id: 'data/shop',
   hosts,
   ...primary,
@@ -30,25 +30,28 @@ const shopOf = (primary: Primary, { hosts }: Conditions): Database => ({
 
 function databases(primary: Primary, now: Conditions): readonly Database[] {
   const node = now.faults.find(({ name }) => name === 'single-database')?.node;
-  return [shopOf(primary, now), ...(node ? [{ id: 'home/wiki', hosts: [node], current: 0, target: 0 }] : [])];
+  return [
+    buildShopDatabase(primary, now),
+    ...(node ? [{ id: 'home/wiki', hosts: [node], current: 0, target: 0 }] : []),
+  ];
 }
 
-const labelsOf = (id: string, role: 'primary' | 'replica') => ({
-  'cnpg.io/cluster': metadataOf(id).name,
+const buildInstanceLabels = (id: string, role: 'primary' | 'replica') => ({
+  'cnpg.io/cluster': parseNamespacedName(id).name,
   'cnpg.io/instanceRole': role,
 });
 
-const instancesOf = ({ id, hosts, current }: Database): readonly Workload[] =>
+const listInstancePods = ({ id, hosts, current }: Database): readonly Workload[] =>
   hosts.map((home, index) => ({
     id: `${id}-${index + 1}`,
     owner: 'Cluster',
-    labels: { ...labelsOf(id, index === current ? 'primary' : 'replica'), 'cnpg.io/podRole': 'instance' },
+    labels: { ...buildInstanceLabels(id, index === current ? 'primary' : 'replica'), 'cnpg.io/podRole': 'instance' },
     home,
     graceSeconds: 1800,
   }));
 
 export const postgresPods = (primary: Primary, now: Conditions): readonly Workload[] =>
-  databases(primary, now).flatMap(instancesOf);
+  databases(primary, now).flatMap(listInstancePods);
 
 /** Advances by one tick. After a switchover, the old primary restarts as a replica. */
 export function reconcilePrimary(
@@ -57,7 +60,7 @@ export function reconcilePrimary(
   now: Conditions,
 ): { readonly primary: Primary; readonly pods: Placements } {
   const { current, target } = primary;
-  const instances = instancesOf(shopOf(primary, now));
+  const instances = listInstancePods(buildShopDatabase(primary, now));
   const old = instances[current];
   if (!old) return { primary, pods };
   if (current !== target) return { primary: { current: target, target }, pods: restarted(pods, old) };
@@ -69,8 +72,8 @@ export function reconcilePrimary(
 
 export function postgresGuards(primary: Primary, now: Conditions): readonly Guard[] {
   return databases(primary, now).flatMap(({ id, hosts: { length } }) => [
-    { id: `${id}-primary`, labels: labelsOf(id, 'primary'), rule: { minAvailable: 1 } },
-    ...(length < 3 ? [] : [{ id, labels: labelsOf(id, 'replica'), rule: { minAvailable: length - 2 } }]),
+    { id: `${id}-primary`, labels: buildInstanceLabels(id, 'primary'), rule: { minAvailable: 1 } },
+    ...(length < 3 ? [] : [{ id, labels: buildInstanceLabels(id, 'replica'), rule: { minAvailable: length - 2 } }]),
   ]);
 }
 
@@ -78,14 +81,14 @@ export function postgresGuards(primary: Primary, now: Conditions): readonly Guar
 export function postgresResources(primary: Primary, pods: Placements, now: Conditions) {
   const clusters = databases(primary, now).map((database) => {
     const { id, current, target } = database;
-    const instances = instancesOf(database);
-    const instanceNames = instances.map((pod) => metadataOf(pod.id).name);
+    const instances = listInstancePods(database);
+    const instanceNames = instances.map((pod) => parseNamespacedName(pod.id).name);
     const readyInstances = instances.filter((pod) => isRunning(pods, pod)).length;
     const isWhole = readyInstances === instances.length;
     const moving = isWhole ? 'Switchover in progress' : 'Failing over';
     const resting = isWhole ? 'Cluster in healthy state' : 'Waiting for the instances to become active';
     return {
-      metadata: metadataOf(id),
+      metadata: parseNamespacedName(id),
       spec: { instances: instances.length, enablePDB: true },
       status: {
         instances: instances.length,

@@ -4,7 +4,7 @@ import type { World } from '../world-state.ts';
 import { cephClaim, cephPods, type Recovery, reconcileRecovery } from './ceph.ts';
 import { longhornPods, type Replicas, reconcileReplicas, wholeReplicas } from './longhorn.ts';
 import { type Primary, postgresPods, reconcilePrimary } from './postgres.ts';
-import { type Conditions, type Placements, placementOf, scheduled, suffers, type Workload } from './workloads.ts';
+import { type Conditions, getPodPlacement, type Placements, scheduled, suffers, type Workload } from './workloads.ts';
 
 export interface Operators {
   readonly conditions: Conditions;
@@ -20,7 +20,7 @@ export function hasStorage({ scenario, history }: World): boolean {
   return isWanted && scenario.nodes.length > 0;
 }
 
-export const workloadsOf = ({ conditions, primary }: Operators): readonly Workload[] => [
+export const listStorageWorkloads = ({ conditions, primary }: Operators): readonly Workload[] => [
   ...longhornPods(conditions),
   ...cephPods(conditions),
   ...postgresPods(primary, conditions),
@@ -50,10 +50,10 @@ function conditionsAt({ scenario: { nodes }, history }: World, at: number): Cond
 }
 
 function reconcile(before: Operators, conditions: Conditions, evicted: readonly string[]): Operators {
-  const placed = workloadsOf({ ...before, conditions }).map((pod) => {
+  const placed = listStorageWorkloads({ ...before, conditions }).map((pod) => {
     const isStuck = pod.claim === cephClaim && suffers(conditions, 'volume-never-detaches');
     const isEvicted = evicted.includes(pod.id);
-    return [pod.id, scheduled(placementOf(before.pods, pod), pod, conditions, { isEvicted, isStuck })];
+    return [pod.id, scheduled(getPodPlacement(before.pods, pod), pod, conditions, { isEvicted, isStuck })];
   });
   const { pods, primary } = reconcilePrimary(before.primary, Object.fromEntries(placed), conditions);
   const replicas = reconcileReplicas(before.replicas, pods, conditions);
@@ -66,7 +66,7 @@ function reconcile(before: Operators, conditions: Conditions, evicted: readonly 
   };
 }
 
-export const tickOf = ({ scenario }: World): number => Math.max(1, Math.round(1000 * scenario.pace));
+export const getOperatorTickMs = ({ scenario }: World): number => Math.max(1, Math.round(1000 * scenario.pace));
 
 /**
  * Replays the operators from the start of the practice cluster, so the recorded actions are their only state. Idle
@@ -74,7 +74,7 @@ export const tickOf = ({ scenario }: World): number => Math.max(1, Math.round(10
  */
 export function operatorsAt(world: World, until: number): Operators {
   const { startedAt } = world.scenario;
-  const tick = tickOf(world);
+  const tick = getOperatorTickMs(world);
   const evictions = world.actions.filter((action) => 'evictedPod' in action);
   const moments = [...world.history, ...evictions].map(({ at }) => at).toSorted((a, b) => a - b);
   const conditions = conditionsAt(world, startedAt);

@@ -44,14 +44,14 @@ export type Placements = Readonly<Record<string, Placement>>;
 
 const ticks = { start: 2, detach: 3 } as const;
 
-export const placementOf = (all: Placements, { id, home, claim }: Workload): Placement =>
+export const getPodPlacement = (all: Placements, { id, home, claim }: Workload): Placement =>
   all[id] ?? { node: home, startsIn: 0, attachedTo: claim ? home : null, detachesIn: ticks.detach };
 
-export const isRunning = (all: Placements, pod: Workload): boolean => placementOf(all, pod).startsIn === 0;
+export const isRunning = (all: Placements, pod: Workload): boolean => getPodPlacement(all, pod).startsIn === 0;
 
 export const restarted = (all: Placements, pod: Workload): Placements => ({
   ...all,
-  [pod.id]: { ...placementOf(all, pod), startsIn: ticks.start },
+  [pod.id]: { ...getPodPlacement(all, pod), startsIn: ticks.start },
 });
 
 /** A volume takes a while to detach from a node, unless that node is down. */
@@ -90,18 +90,18 @@ export interface Guard {
   readonly rule: { readonly minAvailable: number } | { readonly maxUnavailable: number };
 }
 
-export function metadataOf(id: string): { readonly namespace: string; readonly name: string } {
+export function parseNamespacedName(id: string): { readonly namespace: string; readonly name: string } {
   const [namespace = '', name = ''] = id.split('/');
   return { namespace, name };
 }
 
 /** Returns the application pod that uses a network volume. */
 export function application(claim: string, home: string): Workload {
-  const labels = { 'app.kubernetes.io/name': metadataOf(claim).name };
+  const labels = { 'app.kubernetes.io/name': parseNamespacedName(claim).name };
   return { id: `${claim}-0`, owner: 'StatefulSet', labels, home, claim };
 }
 
-export const volumeNameOf = (claim: string): string => `pvc-${claim.replace('/', '-')}`;
+export const getClaimVolumeName = (claim: string): string => `pvc-${claim.replace('/', '-')}`;
 
 /** Kubernetes writes timestamps in whole seconds. */
-export const timestampOf = (at: number): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
+export const toKubernetesTimestamp = (at: number): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');

@@ -1,4 +1,9 @@
-import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillReady } from '../../domain/actions/dead-machine.ts';
+import {
+  deathUnconfirmed,
+  findMachineNodeObjects,
+  getMachineIdentifiers,
+  stillReady,
+} from '../../domain/actions/dead-machine.ts';
 import {
   findCordonBlockers,
   findNodeDeletionBlockers,
@@ -6,7 +11,7 @@ import {
 } from '../../domain/actions/plan-node-object.ts';
 import type { StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { Via } from '../../talosctl/reading.ts';
@@ -95,7 +100,7 @@ async function findLiveMemberBlockers(
 ): Promise<readonly string[]> {
   const member = (lastValue(cluster.getState().etcdMembers) ?? []).find(({ id }) => id === memberId);
   if (!member) return [];
-  const hosts = [...new Set([...member.hosts, ...member.clientHosts].map(hostOf))];
+  const hosts = [...new Set([...member.hosts, ...member.clientHosts].map(toCanonicalHost))];
   const until = { signal, timeoutMs: limits.call };
   const answers = await Promise.all(
     hosts.map(async (host) => {
@@ -124,7 +129,11 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
     return { blocked: [], warnings: [deathUnconfirmed(member.name, result.problem)] };
   }
   await readReplicas(options, signal);
-  const own = nodeObjectsOf(silentMachineOf(node ?? null, member), result.nodes, selectNodes(state.nodes));
+  const own = findMachineNodeObjects(
+    getMachineIdentifiers(node ?? null, member),
+    result.nodes,
+    selectNodes(state.nodes),
+  );
   return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
 }
 

@@ -55,7 +55,7 @@ export interface ActionEffectsOptions {
   readonly signal: AbortSignal;
 }
 
-type Of<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly type: Type }>;
+type EffectOfType<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly type: Type }>;
 
 /**
  * These actions are for a dead node or a lost etcd and would harm a live one, so they are checked again after the
@@ -63,7 +63,7 @@ type Of<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly ty
  */
 const ofTheDead: readonly ActionRequest['kind'][] = ['remove member', 'delete node', 'wipe etcd', 'restore etcd'];
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function createActionEffects(given: ActionEffectsOptions): ActionEffects {
   const { options, planAnew, answer, signal: ended } = given;
@@ -76,7 +76,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     (text: string): void =>
       answer({ type: 'told', ticket, words: text });
 
-  async function check({ ticket, index }: Of<'check'>, { request, steps }: ActionPlan): Promise<void> {
+  async function check({ ticket, index }: EffectOfType<'check'>, { request, steps }: ActionPlan): Promise<void> {
     const step = steps[index];
     if (!step) return;
     const abort = new AbortController();
@@ -89,12 +89,15 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
       answer({ type: 'checked', ticket, step: result.step });
     } catch (error) {
       // An internal error must block the step.
-      answer({ type: 'checked', ticket, step: { ...step, blocked: [messageOf(error)] } });
+      answer({ type: 'checked', ticket, step: { ...step, blocked: [getErrorMessage(error)] } });
     }
   }
 
   /** A node that was down when the user was asked to confirm may be back by now. */
-  async function recheckBlockers({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
+  async function recheckBlockers(
+    { ticket, step }: EffectOfType<'start'>,
+    { request }: ActionPlan,
+  ): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
     const again = { request, step, planAnew, notify: createReporter(ticket), signal: ended };
     return (await checkStep(options, again)).step.blocked;
@@ -107,24 +110,24 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     return 'problem' in result ? result.problem : null;
   }
 
-  async function run(effect: Of<'start'>, plan: ActionPlan): Promise<CommandEnd> {
+  async function run(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<CommandEnd> {
     // Nothing has run yet, so an internal error here must block the step.
-    const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [messageOf(error)]);
+    const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [getErrorMessage(error)]);
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
-    const other = await findMachineMismatch(effect.step).catch(messageOf);
+    const other = await findMachineMismatch(effect.step).catch(getErrorMessage);
     if (other !== null) return { kind: 'refused', words: other };
     return runStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
   }
 
-  async function start(effect: Of<'start'>, plan: ActionPlan): Promise<void> {
-    const fault = (error: unknown) => ({ kind: 'lost' as const, words: messageOf(error) });
+  async function start(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<void> {
+    const fault = (error: unknown) => ({ kind: 'lost' as const, words: getErrorMessage(error) });
     answer({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(fault) });
   }
 
-  async function watch(effect: Of<'watch'>, { request }: ActionPlan): Promise<void> {
+  async function watch(effect: EffectOfType<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
     const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
-    const fault = (error: unknown) => ({ isSo: false, words: messageOf(error) });
+    const fault = (error: unknown) => ({ isSo: false, words: getErrorMessage(error) });
     answer({ type: 'watched', ticket, ...(await watchStep(options, watching).catch(fault)) });
   }
 

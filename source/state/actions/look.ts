@@ -1,4 +1,4 @@
-import { describeStepTimeout, judge, serviceTargetOf } from '../../domain/actions/judge.ts';
+import { describeStepTimeout, findServiceTarget, judge } from '../../domain/actions/judge.ts';
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { summarizeEtcd } from '../../domain/etcd.ts';
@@ -91,7 +91,7 @@ export async function observeActionTarget(
   // The command's address is preferred, because the listed one may be a virtual IP, which can move.
   const address = step.command?.node ?? step.address;
   if (address === null) return createEmptyObservation(options.now());
-  const target = serviceTargetOf(request, step);
+  const target = findServiceTarget(request, step);
   return target ? observeService(options, address, target.service, signal) : observeEtcd(options, address, signal);
 }
 
@@ -123,7 +123,7 @@ export async function watchStep(
   const limit = limits.watch[request.kind];
   const begun = now();
   const held = createHeld();
-  const target = serviceTargetOf(request, step);
+  const target = findServiceTarget(request, step);
   const forLog = target ? options.forLog?.(target.service, step.machine?.name ?? target.address) : undefined;
   for (;;) {
     const observation = await observeActionTarget(options, request, step, signal);

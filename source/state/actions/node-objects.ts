@@ -4,7 +4,7 @@ import type { FailureKind } from '../../domain/failure.ts';
 import { cordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { ReleasedPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { counted, someOf } from '../../domain/words.ts';
+import { counted, formatShortList } from '../../domain/words.ts';
 import { AppError } from '../../text/errors.ts';
 import { pause } from '../pause.ts';
 import { kubeconfigNow } from '../preflight/survey.ts';
@@ -15,13 +15,13 @@ type NodeObjects = KubernetesReport['nodes'];
 /** After these failures, it is unknown whether the change was made. */
 const lostKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
 
-function appErrorOf(error: unknown): AppError {
+function expectAppError(error: unknown): AppError {
   if (error instanceof AppError) return error;
   throw error;
 }
 
 /** @throws AppError if no control plane returns a kubeconfig. */
-async function kubeconfigOf(
+async function fetchKubeconfigOrThrow(
   { survey, cluster }: Pick<ActionOptions, 'survey' | 'cluster'>,
   signal: AbortSignal,
 ): Promise<string> {
@@ -41,10 +41,10 @@ export async function nodeObjects(
 ): Promise<{ readonly nodes: NodeObjects } | { readonly problem: string }> {
   const { limits } = options;
   try {
-    const kubeconfig = await kubeconfigOf(options, signal);
+    const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
     return { nodes: await read(kubeconfig, { signal, timeoutMs: limits.kubernetes }) };
   } catch (error) {
-    return { problem: appErrorOf(error).message };
+    return { problem: expectAppError(error).message };
   }
 }
 
@@ -57,9 +57,9 @@ async function changeObject(
 ): Promise<CommandEnd> {
   const { note, limits } = options;
   try {
-    const kubeconfig = await kubeconfigOf(options, signal);
+    const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
     note({ ...entry, outcome: 'begun' });
-    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(() => null, appErrorOf);
+    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(() => null, expectAppError);
     try {
       note({ ...entry, outcome: failure?.message ?? 'done' });
     } catch {
@@ -68,7 +68,7 @@ async function changeObject(
     if (failure === null) return { kind: 'taken' };
     return { kind: lostKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
   } catch (error) {
-    return { kind: 'refused', words: appErrorOf(error).message };
+    return { kind: 'refused', words: expectAppError(error).message };
   }
 }
 
@@ -110,7 +110,7 @@ function describeRemainingPods(left: Left, released: readonly ReleasedPod[] = []
   const held = left.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
-  const names = someOf(
+  const names = formatShortList(
     left.map(({ pod }) => pod),
     maxListedPods,
   );
@@ -158,14 +158,14 @@ export async function emptyNode(
   for (;;) {
     let text: string;
     try {
-      kubeconfig ??= await kubeconfigOf(options, signal);
+      kubeconfig ??= await fetchKubeconfigOrThrow(options, signal);
       const round = { signal, timeoutMs: limits.kubernetes };
       const left = await options.evictPods(kubeconfig, node.name, round, before, node.keepsUnmanaged);
       if (left.length === 0) return { kind: 'taken' };
       // After the deadline, the API server's refusal is shown even for pods whose operator was being awaited.
       text = describeRemainingPods(left, now() < until ? node.released : []);
     } catch (error) {
-      const { kind, message } = appErrorOf(error);
+      const { kind, message } = expectAppError(error);
       if (finalKinds.includes(kind)) return refused(`not drained: ${message}`);
       text = message;
     }

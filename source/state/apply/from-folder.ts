@@ -6,10 +6,10 @@ import { planLike } from '../../domain/convert/result.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../../domain/drift/difference.ts';
 import type { FolderConfiguration, FolderReading, MissingPart } from '../../domain/drift/drift-state.ts';
-import { factsOf } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { type Matches, matchNodes } from '../../domain/drift/match-nodes.ts';
-import { keptOf, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
-import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
+import { getPersistedDocuments, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
+import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
@@ -110,7 +110,7 @@ export interface FromFolderInput {
   readonly node: NodeRecord;
   readonly there: Kept;
   readonly task: Pick<ApplyTask, 'kubernetes' | 'removes'>;
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
 }
 
 /** Returns a path such as "machine.nodeLabels.gpu", or "machine.certSANs: lab.example" for a list entry. */
@@ -122,11 +122,11 @@ function ownPlace(difference: Difference): string {
 }
 
 /** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
-const unchosen = ({ hasDefaults, placeOf }: FolderConfiguration, differences: readonly Difference[]) =>
+const unchosen = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly Difference[]) =>
   differences
     // Values that only the node has are already kept, unless a patch deletes them or the default list is shorter.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
-    .filter((one) => hasDefaults && !one.isSecret && !placeOf?.(one))
+    .filter((one) => hasDefaults && !one.isSecret && !locate?.(one))
     .map(({ kind, name, path }) => {
       const end = path.findIndex((step) => typeof step !== 'string');
       return { kind, name, path: (end === -1 ? path : path.slice(0, end)) as readonly string[] };
@@ -150,7 +150,7 @@ function withOwnImages(
 function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
   const { node, there, task, publicKeyOf } = input;
   const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
-  const kept = keptOf(there);
+  const kept = getPersistedDocuments(there);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
   const fromFolder = withOwnImages(withOwnSecrets(read, kept), kept, input);
   const all = task.removes ? fromFolder : withOwnValues(fromFolder, kept, entry.deletes ?? [], publicKeyOf);
@@ -171,8 +171,8 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
  * Converts the node's configuration to the folder's layout. Talos rejects a mix of the old and new forms, so settings
  * that have their own document in the folder must leave the main document.
  */
-function inFormOf({ documents: folder }: FolderConfiguration, node: NodeRecord, there: Kept): Kept {
-  const kept = keptOf(there);
+function convertToFolderLayout({ documents: folder }: FolderConfiguration, node: NodeRecord, there: Kept): Kept {
+  const kept = getPersistedDocuments(there);
   const { hostname, role, address } = matchedNode(node);
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const plan = kept && planLike(folder, kept, { name: hostname ?? address, role, version });
@@ -194,19 +194,19 @@ export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   if (folder.kind !== 'matched') return explainUnusableFolder(folder);
   const entry = entryFor(folder, node);
   if ('kind' in entry) return entry;
-  const there = inFormOf(entry, node, input.there);
+  const there = convertToFolderLayout(entry, node, input.there);
   const { documents, drift, missing, stays, unset } = wantedFor({ ...input, there }, entry);
   const lacks = entry.missing ?? missing;
   if (lacks) return inPart(lacks);
   if (!drift) return notReady('its configuration cannot be read');
   if (!drift.isThisCluster) return notReady(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferences(drift.differences, task.kubernetes);
-  const upgrade = neededUpgrade(drift.differences, factsOf(documents).installImage);
+  const upgrade = neededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${listed(unset)}`;
   return {
     text: applied.length === 0 ? there.kept : changedConfiguration(there.kept, valueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
-    inForm: there === input.there ? undefined : keptOf(there),
+    inForm: there === input.there ? undefined : getPersistedDocuments(there),
     stays,
     upgrade: upgrade?.target,
   };

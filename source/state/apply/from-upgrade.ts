@@ -1,10 +1,10 @@
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { keptOf } from '../../domain/drift/node-drift.ts';
+import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { compareMinors, minorOf } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
 import { type NodeRecord, type Role, roleOfNode } from '../../domain/node.ts';
-import { type ReleaseTable, releaseOf } from '../../domain/releases.ts';
+import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
 import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
 import { lastKnownRemovals, type RemovedUse, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
@@ -27,7 +27,7 @@ function removedBy(
 ): { readonly settings: readonly string[]; readonly notes: readonly string[] } {
   // A kubelet that is down does not report its version, so the configured image's tag is used.
   const version = running ?? parseImage(imageIn(documents, 'kubelet') ?? '')?.tag ?? '';
-  const [from, minor] = [minorOf(version), minorOf(to)];
+  const [from, minor] = [getMinorVersion(version), getMinorVersion(to)];
   if (from === null || minor === null || compareMinors(from, minor) >= 0) return { settings: [], notes: [] };
   const uses = removedUses(documents, from, minor);
   const settings = uses.filter(
@@ -52,7 +52,7 @@ function checkTalosCompatibility(
   to: string,
   releases: ReleaseTable,
 ): NotReady | null | undefined {
-  const [minor, range] = [minorOf(to), releaseOf(releases, talos)?.kubernetesRange];
+  const [minor, range] = [getMinorVersion(to), findRelease(releases, talos)?.kubernetesRange];
   if (minor === null || !range) return undefined;
   const works = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
   if (compareMinors(minor, range.newest) > 0) {
@@ -70,7 +70,7 @@ export function textFromUpgrade(
   there: Kept,
   releases: ReleaseTable,
 ): NewText | NotReady {
-  const documents = keptOf(there);
+  const documents = getPersistedDocuments(there);
   if (!documents) return notReady('its configuration cannot be read');
   const [role, running] = [roleOfNode(node), lastValue(node.facts.kubernetesVersion)];
   const talos = lastValue(node.facts.version)?.talosVersion ?? '';

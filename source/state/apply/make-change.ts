@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { clusterNetworkNotes } from '../../domain/apply/cluster-network.ts';
-import { methodOf } from '../../domain/apply/differences.ts';
+import { chooseApplyMethod } from '../../domain/apply/differences.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../../domain/drift/difference.ts';
 import { valueAt } from '../../domain/drift/facts-of.ts';
-import { isOpenValue, type PublicKeyOf } from '../../domain/drift/open-values.ts';
+import { isOpenValue, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { minorDistance, minorOf } from '../../domain/minors.ts';
+import { getMinorVersion, minorDistance } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { unknownDocuments } from '../../domain/preflight/documents.ts';
 import type { Replacement } from '../../domain/run/types.ts';
@@ -16,7 +16,7 @@ import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import { counted } from '../../domain/words.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
 import type { Program } from '../../talosctl/commands.ts';
-import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
+import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { resemblesPlaceholder } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
@@ -46,7 +46,7 @@ export type CheckText = (
 ) => Promise<Checked>;
 
 /** The hash ignores the node's hostname and addresses, so similar nodes share a result. */
-function keyOf(text: string, node: NodeRecord): string {
+function getValidationCacheKey(text: string, node: NodeRecord): string {
   const { hostname, addresses } = matchedNode(node);
   const own = [hostname, node.address, ...addresses].filter((one) => one !== null && one !== '');
   const shared = own.reduce<string>((rest, one) => rest.replaceAll(one ?? '', '-'), text);
@@ -54,7 +54,7 @@ function keyOf(text: string, node: NodeRecord): string {
 }
 
 function isOlder(talosctl: string | null, talos: string | null): boolean {
-  const [own, its] = [minorOf(talosctl ?? ''), minorOf(talos ?? '')];
+  const [own, its] = [getMinorVersion(talosctl ?? ''), getMinorVersion(talos ?? '')];
   return own === null || its === null || minorDistance(own, its) > 0;
 }
 
@@ -80,7 +80,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
   }
 
   return (text, there, signal) => {
-    const key = keyOf(text, there.node);
+    const key = getValidationCacheKey(text, there.node);
     const before = known.get(key);
     if (before && !before.signal.aborted) return before.made;
     const entry = { made: turn(() => check(text, there, signal)), signal };
@@ -145,7 +145,7 @@ interface ChangeInput extends NewText {
   /** The configuration that is saved on the node's disk. */
   readonly kept: readonly ConfigurationDocument[];
   readonly talosVersion: string | null;
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
 }
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */
@@ -208,7 +208,7 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChang
       upgrade,
     };
   }
-  const method = methodOf(all, talosVersion);
+  const method = chooseApplyMethod(all, talosVersion);
   const lines = [...differences.map(changeLine), ...movedLines(inForm, kept)];
   const warnings = [...clusterNetworkNotes(kept, read.documents), ...notes];
   return {
@@ -225,6 +225,6 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChang
       },
     },
     text,
-    replacement: { method, from: digestOf(kept), to: digestOf(read.documents) },
+    replacement: { method, from: computeConfigDigest(kept), to: computeConfigDigest(read.documents) },
   };
 }

@@ -1,9 +1,9 @@
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
-import { keptOf } from '../../domain/drift/node-drift.ts';
-import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
+import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
+import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import { isControlPlane, kubernetesVersionOf } from '../../domain/node-facts.ts';
+import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
@@ -17,7 +17,7 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { Kept, MatchedFolder, NewText, NotReady } from './from-folder.ts';
 import { type CheckText, type MadeChange, makeChange } from './make-change.ts';
-import { digestsOf, findPendingConfigBlocker, type ReadNodesOptions, readKept } from './node-has.ts';
+import { findPendingConfigBlocker, getConfigDigests, type ReadNodesOptions, readKept } from './node-has.ts';
 
 /** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
 const nodesPerCall = 10;
@@ -25,7 +25,7 @@ const nodesPerCall = 10;
 export interface NewConfigurationsOptions extends ReadNodesOptions {
   readonly cluster: ClusterStore;
   readonly surveyStore: SurveyStore;
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
   /** Reads or renders the configuration folder. */
   readonly readFolder: (cluster: ClusterState, signal: AbortSignal) => Promise<FolderReading>;
   readonly checkText: CheckText;
@@ -102,11 +102,11 @@ async function withCheckedVersions(
   const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
   const result = checkVersions({
-    before: keptOf(there) ?? [],
+    before: getPersistedDocuments(there) ?? [],
     after: read.documents,
     role: roleOfNode(node),
     running: lastValue(node.facts.kubernetesVersion),
-    others: controlPlanes.filter(({ address }) => address !== node.address).map(kubernetesVersionOf),
+    others: controlPlanes.filter(({ address }) => address !== node.address).map(getKubernetesVersion),
     isWanted: task.source === 'edit' || task.kubernetes,
   });
   return 'problem' in result
@@ -114,7 +114,7 @@ async function withCheckedVersions(
     : { ...made, notes: [...made.notes, ...result.notes] };
 }
 
-async function changeOf(
+async function buildNodeChange(
   options: NewConfigurationsOptions,
   { task, folder }: Source,
   node: NodeRecord,
@@ -134,7 +134,7 @@ async function changeOf(
   const made = await withCheckedVersions(options, task, node, there, text);
   if ('kind' in made) return made;
   const talosVersion = lastValue(node.facts.version)?.talosVersion ?? null;
-  const change = makeChange({ ...made, kept: keptOf(there) ?? [], talosVersion, publicKeyOf });
+  const change = makeChange({ ...made, kept: getPersistedDocuments(there) ?? [], talosVersion, publicKeyOf });
   return 'standing' in change ? whenChecked(options, change, { node, kept: there.kept }, signal) : change;
 }
 
@@ -171,7 +171,7 @@ async function makeEach(
   }
   const makeOne = async (address: string, there: Kept | NotReady): Promise<void> => {
     const node = options.cluster.getState().nodes.byId[address];
-    const made = node && (await changeOf(options, { task, folder }, node, there, signal));
+    const made = node && (await buildNodeChange(options, { task, folder }, node, there, signal));
     if (made && !signal.aborted) take(address, made);
   };
   const others = known.filter((address) => !silent.includes(address));
@@ -219,7 +219,7 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
       const there = (await readKept(options, [address], signal)).get(address);
       if (!there || 'kind' in there) return there && 'reason' in there ? there.reason : 'no response';
       const text = there.active?.text;
-      if (text === undefined || digestsOf(there, replacement).active !== replacement.to)
+      if (text === undefined || getConfigDigests(there, replacement).active !== replacement.to)
         return 'the new configuration is not active';
       texts.set(address, text);
       return null;
@@ -227,7 +227,7 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
     textFor: (address) => texts.get(address) ?? null,
     async digests(address, replacement, signal) {
       const there = (await readKept(options, [address], signal)).get(address);
-      return there && !('kind' in there) ? digestsOf(there, replacement) : undefined;
+      return there && !('kind' in there) ? getConfigDigests(there, replacement) : undefined;
     },
   };
 }

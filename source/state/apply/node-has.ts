@@ -1,7 +1,7 @@
-import { type NodeConfigurations, newerOf, type Pending } from '../../domain/drift/node-drift.ts';
+import { inferPendingKind, type NodeConfigurations, type Pending } from '../../domain/drift/node-drift.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
 import type { Client } from '../../talosctl/client.ts';
-import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
+import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { Channel } from '../channel.ts';
 import type { Kept, NotReady } from './from-folder.ts';
 
@@ -29,20 +29,20 @@ export async function readKept(
 }
 
 /** `replacement` holds the digests as a journal recorded them. */
-export function digestsOf(
+export function getConfigDigests(
   { active, disk }: NodeConfigurations,
   replacement?: Replacement,
 ): NonNullable<Observation['configuration']> {
   const known = replacement && [replacement.from, replacement.to];
-  const [used, kept] = [active, disk].map((one) => (one?.documents ? digestOf(one.documents, known) : null));
+  const [used, kept] = [active, disk].map((one) => (one?.documents ? computeConfigDigest(one.documents, known) : null));
   return { active: used ?? null, disk: kept ?? null };
 }
 
 /** Detects a trial or staged configuration. Unlike the differences page, this compares every value. */
 export function pendingOn(there: NodeConfigurations): Pending | null {
-  const { active, disk } = digestsOf(there);
+  const { active, disk } = getConfigDigests(there);
   if (disk === null || active === null || active === disk) return null;
-  return newerOf(there);
+  return inferPendingKind(there);
 }
 
 /** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */

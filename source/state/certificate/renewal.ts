@@ -80,7 +80,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       throw new AppError(failure?.kind ?? 'other', failure?.message ?? 'no response', failure?.hint ?? null);
     });
 
-  function failureOf(error: unknown): RenewalState {
+  function toFailedState(error: unknown): RenewalState {
     if (error instanceof AppError) return { kind: 'failed', problem: error.message, hint: error.hint };
     const { why: reason, next } = options.describeFileError(error);
     return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${reason}`, hint: next };
@@ -105,7 +105,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       if (store.getState().kind === 'running') return;
       store.setState({ kind: 'running' }, true);
       running = renew()
-        .catch(failureOf)
+        .catch(toFailedState)
         .then((state) => store.setState(state, true));
     },
     reset() {

@@ -95,7 +95,7 @@ export const deployedMachines = ({ record, seen, busy }: DeployState): readonly 
   });
 
 /** `now` is in ms since the epoch. */
-export function deployStepOf(state: DeployState, now: number): DeployStep {
+export function getNextDeployStep(state: DeployState, now: number): DeployStep {
   const { record, seen, machines, fingerprints } = state;
   // A machine's fingerprint is shown before its configuration is offered, but some have no readable one.
   const isRead = ({ address }: { readonly address: string }): boolean =>

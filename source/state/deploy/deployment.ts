@@ -7,7 +7,7 @@ import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { type DeployState, deployStepOf, startState, withoutMachine } from './deploy-state.ts';
+import { type DeployState, getNextDeployStep, startState, withoutMachine } from './deploy-state.ts';
 import { type Members, type WatchOptions, watchMachines } from './members.ts';
 import type { DeployedRecord, DeployRecord } from './record.ts';
 
@@ -102,7 +102,7 @@ function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
   };
   return {
     change,
-    machineOf: (address: string): DeployedRecord | null =>
+    findMachine: (address: string): DeployedRecord | null =>
       store.getState().record?.machines.find((one) => one.address === address) ?? null,
     changeMachine: (address: string, changed: Partial<DeployedRecord>): void =>
       change({
@@ -113,7 +113,7 @@ function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
   };
 }
 
-const failureOf = (error: unknown): Failure =>
+const errorToFailure = (error: unknown): Failure =>
   error instanceof AppError ? error.toFailure() : { kind: 'other', message: (error as Error).message, hint: null };
 
 /**
@@ -152,14 +152,14 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
   const stopped = new AbortController();
   const { signal } = stopped;
   const pollSoon = watchMachines({ ...tools, store, signal });
-  const { change, changeMachine, machineOf } = createJournal(store, tools);
+  const { change, changeMachine, findMachine } = createJournal(store, tools);
   if (unfinished) pollSoon();
 
   /** Runs one operation at a time, and returns whether it succeeded. */
   async function doing(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
     if (store.getState().busy !== null) return false;
     store.setState({ busy, trouble: null });
-    const trouble = await work().catch(failureOf);
+    const trouble = await work().catch(errorToFailure);
     store.setState({ busy: null, trouble });
     pollSoon();
     return trouble === null;
@@ -220,14 +220,14 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
         }
       }),
     clearFailure: () => store.setState({ trouble: null }),
-    step: () => deployStepOf(store.getState(), now()),
+    step: () => getNextDeployStep(store.getState(), now()),
     async configure(address) {
-      const machine = machineOf(address);
+      const machine = findMachine(address);
       if (!machine) return false;
       return doing(`sending ${machine.hostname} its configuration`, () => sendConfiguration(machine));
     },
     bootstrap: (address) =>
-      doing(`starting etcd on ${machineOf(address)?.hostname ?? address}`, () =>
+      doing(`starting etcd on ${findMachine(address)?.hostname ?? address}`, () =>
         startEtcd(address, {
           members: tools.members(),
           record: store.getState().record,

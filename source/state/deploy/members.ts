@@ -3,9 +3,9 @@ import { isAlike } from '../../domain/address.ts';
 import { hasGivenUpJoining } from '../../domain/bootstrap.ts';
 import {
   type EtcdJoinState,
+  getMachineDeployState,
   type Situation,
   situationAfter,
-  situationOf,
   type WithTalosconfig,
 } from '../../domain/deploy/next-step.ts';
 import type { FailureKind } from '../../domain/failure.ts';
@@ -47,7 +47,7 @@ const responses: Partial<Record<FailureKind, WithTalosconfig>> = {
   refused: 'refused',
 };
 
-function etcdOf(services: readonly Service[] | undefined): EtcdJoinState {
+function getEtcdServiceState(services: readonly Service[] | undefined): EtcdJoinState {
   const etcd = services?.find(({ id }) => id === 'etcd');
   if (!etcd) return null;
   if (hasGivenUpJoining(etcd)) return 'timed out';
@@ -64,7 +64,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
   });
 
   async function readEtcdState(address: string, services: readonly Service[] | undefined, how: Via) {
-    const etcd = etcdOf(services);
+    const etcd = getEtcdServiceState(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
     const status = (await client.readFact('etcdStatus', [address], how)).values.get(address);
@@ -164,7 +164,7 @@ export function watchMachines(options: WatchOptions): () => void {
     const { record, machines, seen: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const observed = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
+    const observed = getMachineDeployState(member?.response ?? 'unknown', without, since, member?.stage);
     const situation = situationAfter(before[address]?.situation, observed, without);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
-import { findingsOf } from '../../domain/doctor/finding.ts';
+import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isOfKubernetes, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { stopsCountMs } from '../../domain/doctor/stops.ts';
 import type { Failure } from '../../domain/failure.ts';
@@ -21,9 +21,9 @@ import { readEvidenceLogs, withoutOldLogs } from './read-witnesses.ts';
 import {
   type DoctorState,
   type DoctorStore,
-  diagnosisOf,
   logsWanted,
   selectDiagnosedNodes,
+  selectDiagnosis,
 } from './select-diagnosis.ts';
 import { fewNodes, firstPass, planSecondPass, type Wanted, wantedLog } from './wanted-parts.ts';
 
@@ -131,12 +131,12 @@ export function createDoctor(options: DoctorOptions): Doctor {
 
   /** The changes that preceded a problem are only read from the nodes that have one. */
   async function readChangesOfIll(signal: AbortSignal): Promise<void> {
-    const { groups, checks } = diagnosisOf(cluster.getState(), store.getState());
+    const { groups, checks } = selectDiagnosis(cluster.getState(), store.getState());
     const ill = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
     await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
-    if (signal.aborted || !findingsOf(checks).some(isOfKubernetes)) return;
+    if (signal.aborted || !collectFindings(checks).some(isOfKubernetes)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
 

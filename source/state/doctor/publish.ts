@@ -3,7 +3,7 @@ import { isApart } from '../../domain/finding-kinds.ts';
 import { beyondLiveView } from '../findings.ts';
 import { selectMachinesVerdict } from '../selectors.ts';
 import { type ClusterStore, update } from '../store.ts';
-import { type DoctorStore, diagnosisOf } from './select-diagnosis.ts';
+import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
 
 /**
  * Copies the problems that only the doctor detects into the cluster state, so that the header matches its page. The
@@ -12,7 +12,7 @@ import { type DoctorStore, diagnosisOf } from './select-diagnosis.ts';
 export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {
     const state = cluster.getState();
-    const problems = diagnosisOf(state, doctor.getState()).problems.filter((one) => !isApart(one));
+    const problems = selectDiagnosis(state, doctor.getState()).problems.filter((one) => !isApart(one));
     const diagnosed = beyondLiveView(state, problems);
     if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) update(cluster, (now) => ({ ...now, diagnosed }));
   }

@@ -1,7 +1,7 @@
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/witness.ts';
 import { partKey, type TabsState } from '../tabs/tab-store.ts';
 
-const keyOf = ({ part, name }: LogToRead): string => partKey({ part, words: [name] });
+const getLogKey = ({ part, name }: LogToRead): string => partKey({ part, words: [name] });
 
 /** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
 export async function readEvidenceLogs(
@@ -11,8 +11,8 @@ export async function readEvidenceLogs(
   const requested = new Map<string, readonly string[]>();
   for (let round = 0; round < maxEvidenceLogs; round += 1) {
     const logs = wanted(round).map((log) => {
-      const before = requested.get(keyOf(log)) ?? [];
-      requested.set(keyOf(log), [...before, ...log.addresses]);
+      const before = requested.get(getLogKey(log)) ?? [];
+      requested.set(getLogKey(log), [...before, ...log.addresses]);
       return { ...log, addresses: log.addresses.filter((one) => !before.includes(one)) };
     });
     await read(logs);

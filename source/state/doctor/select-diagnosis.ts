@@ -1,6 +1,6 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
-import { findingsOf } from '../../domain/doctor/finding.ts';
+import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
 import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
@@ -12,13 +12,13 @@ import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
 import { liveCluster } from '../findings.ts';
 import { memoize, selectNodes } from '../selectors.ts';
-import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
+import { getPartReading, noReadings, type TabsState } from '../tabs/tab-store.ts';
 
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
 export const createDetailsLookup =
   (read: TabsState = noReadings): DiagnosedNode['getDetail'] =>
   (part, argument) =>
-    readingOf(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
+    getPartReading(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
 
 /** The data that the doctor reads in addition to the live view's. */
 export interface DoctorState {
@@ -67,12 +67,12 @@ function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
 
 const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) => diagnoseAnew(cluster, read)));
 
-export const diagnosisOf = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
+export const selectDiagnosis = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
 
 /** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
 export function logsWanted(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
-  const { groups, checks } = diagnosisOf(cluster, read);
-  const byPlace = new Map(findingsOf(checks).map((one) => [`${one.key} ${one.node}`, one]));
+  const { groups, checks } = selectDiagnosis(cluster, read);
+  const byPlace = new Map(collectFindings(checks).map((one) => [`${one.key} ${one.node}`, one]));
   const shown = [
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),

@@ -3,12 +3,12 @@ import { namesDisks } from '../../domain/doctor/kernel-disks.ts';
 import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/patient.ts';
 import { historiesToRead } from '../../domain/doctor/service-loop.ts';
 import type { LogToRead } from '../../domain/doctor/witness.ts';
-import { signsOf } from '../../domain/health.ts';
+import { listSymptoms } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isContainer, isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { memoize } from '../selectors.ts';
-import { readingOf, type TabsState } from '../tabs/tab-store.ts';
+import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
 const isControlPlane = (node: NodeRecord): boolean => roleOfNode(node) === 'controlplane';
 const isNotReady = ({ facts }: NodeRecord): boolean => lastValue(facts.kubernetes)?.ready === false;
@@ -27,7 +27,9 @@ type NodeFilter = (node: NodeRecord, known: Known) => boolean;
 /** The number is capped, because each kernel log is read in full and many failing nodes usually share one cause. */
 const firstWithSigns = memoize(
   (all: readonly NodeRecord[]) =>
-    new Set(all.filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0)).slice(0, fewNodes)),
+    new Set(
+      all.filter((node) => !isSilent(node) && (isNotReady(node) || listSymptoms(node).length > 0)).slice(0, fewNodes),
+    ),
 );
 
 const needsKernelLog: NodeFilter = (node, { all, read }) =>
@@ -35,17 +37,17 @@ const needsKernelLog: NodeFilter = (node, { all, read }) =>
   isControlPlane(node) ||
   firstWithSigns(all).has(node) ||
   // A log that was read before is refreshed, or it would keep showing a problem that is gone.
-  readingOf(read, 'kernelLog').loaded.status !== 'loading';
+  getPartReading(read, 'kernelLog').loaded.status !== 'loading';
 
 /** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
 const needsBootLog: NodeFilter = (node, { read }) =>
   isContainer(node) &&
   (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
-    readingOf(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
+    getPartReading(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
 
 const hasDiskErrors: NodeFilter = (_, { read }) =>
-  namesDisks(lastValue(readingOf(read, 'kernelLog').loaded) ?? []) ||
-  (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
+  namesDisks(lastValue(getPartReading(read, 'kernelLog').loaded) ?? []) ||
+  (lastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
 const isCompared: NodeFilter = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
@@ -79,7 +81,7 @@ const wanted: readonly Wanted[] = [
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
-  ['timeCheck', (_, { read }) => lastValue(readingOf(read, 'timeStatus').loaded)?.synced === false],
+  ['timeCheck', (_, { read }) => lastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
 ];
 
 /** The log shows whether an endpoint that differs from the others works. */

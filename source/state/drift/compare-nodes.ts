@@ -13,13 +13,13 @@ import { withLayers } from '../../domain/drift/layers.ts';
 import { filledIn } from '../../domain/drift/left-to-node.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import {
-  keptOf,
+  detectPendingConfig,
+  getPersistedDocuments,
   type NodeConfigurations,
   type NodeDrift,
   nodeDrift,
-  pendingOf,
 } from '../../domain/drift/node-drift.ts';
-import { closeValues, type PublicKeyOf } from '../../domain/drift/open-values.ts';
+import { closeValues, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -36,7 +36,7 @@ export interface CompareOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readConfigurations'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
-  readonly publicKeyOf: PublicKeyOf;
+  readonly publicKeyOf: PublicKeyGetter;
 }
 
 type ReadFolder = Extract<FolderReading, { readonly kind: 'read' }>;
@@ -61,7 +61,7 @@ export function findConfigReadBlocker({ roles }: ClusterState): string | null {
   return `only os:admin may read machine configurations; this talosconfig has ${roles.join(', ') || 'no role'}`;
 }
 
-function viewOf({ entries, ...read }: ReadFolder, none: readonly string[], before: FolderView): FolderView {
+function toFolderView({ entries, ...read }: ReadFolder, none: readonly string[], before: FolderView): FolderView {
   const comparedAt = before.kind === 'read' && before.path === read.path ? before.comparedAt : null;
   // Unreadable files are already reported as errors, so they are not also listed as unmatched.
   const broken = entries.flatMap(({ file, problem }) => (problem === undefined ? [] : [file]));
@@ -85,7 +85,7 @@ function documentsFor(
   { documents, layers, alsoSet, leftToNode, missing }: FolderConfiguration,
   there: NodeConfigurations,
 ): Pick<FolderAndNode, 'documents' | 'missing'> {
-  const own = keptOf(there) ?? [];
+  const own = getPersistedDocuments(there) ?? [];
   if (layers) return { documents: withLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
   const fromFolder = leftToNode?.secrets ? withOwnSecrets(documents, own, true) : documents;
   const filled = leftToNode ? filledIn(fromFolder, own, leftToNode) : fromFolder;
@@ -108,7 +108,7 @@ export function compareNode(
   { facts }: NodeRecord,
   entry: FolderConfiguration,
   there: NodeConfigurations,
-  publicKeyOf: PublicKeyOf,
+  publicKeyOf: PublicKeyGetter,
 ): FolderAndNode {
   // If the folder does not specify the installer, the running version and schematic cannot count as drift.
   const isOpen = entry.leftToNode?.installer === true;
@@ -122,12 +122,12 @@ export function compareNode(
   return { documents, drift, missing };
 }
 
-type FormOf = typeof import('../../domain/convert/result.ts').inFormOf;
+type LayoutConverter = typeof import('../../domain/convert/result.ts').convertToFolderForm;
 
 /** The converter loads lazily, because it is only needed if the folder has documents of the new kinds. */
-async function rulesFor({ entries }: ReadFolder): Promise<FormOf | null> {
+async function rulesFor({ entries }: ReadFolder): Promise<LayoutConverter | null> {
   const isNew = entries.some((entry) => getEntryDocuments(entry).some(({ kind }) => kind !== 'v1alpha1'));
-  return isNew ? (await import('../../domain/convert/result.ts')).inFormOf : null;
+  return isNew ? (await import('../../domain/convert/result.ts')).convertToFolderForm : null;
 }
 
 const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
@@ -137,11 +137,11 @@ function inForm(
   node: NodeRecord,
   entry: FolderConfiguration,
   there: NodeConfigurations,
-  formOf: FormOf | null,
+  convertLayout: LayoutConverter | null,
 ): { readonly there: NodeConfigurations; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = matchedNode(node);
   const convert = (one: NodeConfigurations['disk']) =>
-    one?.documents && formOf?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
+    one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
   const [active, disk] = [convert(there.active), convert(there.disk)];
   if (!active && !disk) return { there, oldForm: null };
   const own = disk ?? (there.disk?.documents ? null : active);
@@ -161,22 +161,22 @@ export async function compareNodes(
   store: StoreApi<DriftState>,
   signal: AbortSignal,
 ): Promise<void> {
-  const formOf = await rulesFor(reading);
+  const convertLayout = await rulesFor(reading);
 
   function compare(node: NodeRecord, entry: FolderConfiguration, own: NodeConfigurations): NodeComparison {
-    const { file, placeOf } = entry;
-    const { there, oldForm } = inForm(node, entry, own, formOf);
+    const { file, locate } = entry;
+    const { there, oldForm } = inForm(node, entry, own, convertLayout);
     const { drift, missing } = compareNode(node, entry, there, publicKeyOf);
     if (!drift) return { kind: 'unread', reason: 'no configuration' };
     return {
       kind: 'compared',
       file,
       // The unconverted configuration is used, because a staged or trial change of layout has the same values.
-      drift: there === own ? drift : { ...drift, pending: pendingOf(own, publicKeyOf) },
+      drift: there === own ? drift : { ...drift, pending: detectPendingConfig(own, publicKeyOf) },
       // A partly read folder may hold only additions to a document, so it does not show which layout is intended.
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
-      ...(placeOf && { places: drift.differences.map(placeOf) }),
+      ...(locate && { places: drift.differences.map(locate) }),
     };
   }
 
@@ -221,7 +221,7 @@ export async function compareNodes(
       return [address, before?.kind === 'compared' ? before : { kind: 'reading' }];
     });
     store.setState(({ folder }) => ({
-      folder: viewOf(reading, isWhole ? unmatched : [], folder),
+      folder: toFolderView(reading, isWhole ? unmatched : [], folder),
       nodes: Object.fromEntries(begun),
     }));
     if (forbidden !== null) return;

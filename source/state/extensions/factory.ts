@@ -12,11 +12,11 @@ import { emptySchematic, publicFactory } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type Extensions, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { talosVersionOf } from '../../domain/node-facts.ts';
+import { getTalosVersion } from '../../domain/node-facts.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { listed } from '../../domain/words.ts';
-import { isSchematicOf } from '../../talosctl/parse/resources.ts';
+import { isMatchingSchematic } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fetchFactoryJson, fetchFactoryText, type ImageFactory } from '../releases/read-lists.ts';
 
@@ -26,7 +26,7 @@ interface Problem {
 
 const noVersion: Problem = { problem: 'no node has reported its Talos version' };
 
-const hostOf = ({ url }: ImageFactory): string => new URL(url).host;
+const getFactoryHost = ({ url }: ImageFactory): string => new URL(url).host;
 
 /** A name is inserted into a schematic verbatim, so it must not need quoting. */
 export const isExtensionName = (text: string): boolean => /^[a-z\d][\w.-]*\/[a-z\d][\w.-]*$/.test(text);
@@ -38,7 +38,7 @@ const officialList = z
 /** Returns null if no node reports a version. */
 export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
   nodes
-    .flatMap((node) => talosVersionOf(node) ?? [])
+    .flatMap((node) => getTalosVersion(node) ?? [])
     .filter(isVersion)
     .toSorted(compareVersions)
     .at(-1) ?? null;
@@ -53,7 +53,7 @@ export async function readOfficial(
   const list = 'value' in response ? officialList.safeParse(response.value).data : undefined;
   if (!list) {
     const reason = 'problem' in response ? response.problem : 'the response is not a list of extensions';
-    return { problem: `${hostOf(factory)} did not list the extensions of Talos ${version}: ${reason}` };
+    return { problem: `${getFactoryHost(factory)} did not list the extensions of Talos ${version}: ${reason}` };
   }
   return list
     .map(({ name, description }) => ({ name, description: sanitizeLine(description ?? '').slice(0, 500) }))
@@ -61,16 +61,19 @@ export async function readOfficial(
 }
 
 /** The text comes from the node, from its extension list if that gives the same ID, or else from the factory. */
-async function contentsOf(factory: ImageFactory, { schematic, list, contents }: Extensions): Promise<string | Problem> {
+async function resolveSchematicText(
+  factory: ImageFactory,
+  { schematic, list, contents }: Extensions,
+): Promise<string | Problem> {
   if (schematic === null || schematic === emptySchematic) {
     return list.length === 0 ? schematicText([]) : { problem: 'it runs a custom image' };
   }
   const known = contents ?? schematicText(list.map(({ name }) => `siderolabs/${name}`));
-  if (isSchematicOf(schematic, known)) return known;
+  if (isMatchingSchematic(schematic, known)) return known;
   const response = await fetchFactoryText(factory, `schematics/${encodeURIComponent(schematic)}`);
-  if ('text' in response && isSchematicOf(schematic, response.text)) return response.text;
+  if ('text' in response && isMatchingSchematic(schematic, response.text)) return response.text;
   const reason = 'problem' in response ? response.problem : 'the response does not match the id';
-  return { problem: `neither the node nor ${hostOf(factory)} shows its schematic: ${reason}` };
+  return { problem: `neither the node nor ${getFactoryHost(factory)} shows its schematic: ${reason}` };
 }
 
 async function newSchematic(
@@ -82,7 +85,7 @@ async function newSchematic(
   const all = nodes.flatMap(({ facts }) => lastValue(facts.extensions) ?? []);
   const running = all.find(({ contents }) => contents !== undefined) ?? all[0];
   if (!running) return `${listed(names)} cannot be changed: its extensions could not be read`;
-  const contents = await contentsOf(factory, running);
+  const contents = await resolveSchematicText(factory, running);
   if (typeof contents !== 'string') return `${listed(names)} cannot be changed: ${contents.problem}`;
   const { text, edits } = editSchematic(contents, wanted);
   const builtBy = all.find((one) => one.factory && one.factory !== publicFactory)?.factory ?? running.factory ?? null;
@@ -104,9 +107,9 @@ export async function propose(
   });
   const results = await Promise.all([...groups.values()].map((group) => newSchematic(factory, group, edits)));
   return {
-    factory: hostOf(factory),
+    factory: getFactoryHost(factory),
     version,
-    older: nodes.filter((node) => (talosVersionOf(node) ?? version) !== version).map(nodeName),
+    older: nodes.filter((node) => (getTalosVersion(node) ?? version) !== version).map(nodeName),
     schematics: results.filter((one) => typeof one !== 'string'),
     problems: results.filter((one) => typeof one === 'string'),
   };
@@ -117,7 +120,7 @@ const withoutLayout = (text: string): string => text.replaceAll(/[\s'"]/g, '');
 
 /** A factory may reformat the text, which changes its ID. Any other difference is rejected. */
 async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSchematic | Problem> {
-  const host = hostOf(factory);
+  const host = getFactoryHost(factory);
   if (host === publicFactory && (one.builtBy ?? host) !== host) {
     return {
       problem: `${one.builtBy} built the image of ${listed(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
@@ -126,7 +129,7 @@ async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSc
   const response = await fetchFactoryJson(factory, 'schematics', one.text);
   if ('problem' in response) return { problem: `${host} did not accept the schematic: ${response.problem}` };
   const { id = '', schematic: text = one.text } = created.safeParse(response.value).data ?? {};
-  const isSame = isSchematicOf(id, text) && withoutLayout(text) === withoutLayout(one.text);
+  const isSame = isMatchingSchematic(id, text) && withoutLayout(text) === withoutLayout(one.text);
   return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
 }
 

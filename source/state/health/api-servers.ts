@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure, FailureKind } from '../../domain/failure.ts';
 import { apiServerProblem } from '../../domain/health/judge-api-server.ts';
-import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, lastValue } from '../../domain/loaded.ts';
 import { type ApiServerProblem, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -11,7 +11,7 @@ import { selectNodes } from '../selectors.ts';
 import { whenSettled } from '../settled.ts';
 import { type ClusterStore, update } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
+import { getPartReading, noReadings, type TabsState } from '../tabs/tab-store.ts';
 import type { ApiServerProber } from './ask-servers.ts';
 
 /** The control planes' `pods` and `staticPods` readings, by address. */
@@ -56,7 +56,7 @@ const wanted = [
 const suspicious: readonly FailureKind[] = ['refused', 'timeout', 'unavailable'];
 
 const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
-  suspicious.some((kind) => kind === errorOf(kubernetesNodes)?.kind);
+  suspicious.some((kind) => kind === getLoadError(kubernetesNodes)?.kind);
 
 const isListOver = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNodes.status !== 'loading';
 
@@ -102,7 +102,7 @@ export function watchApiServers({
   let currentRead = Promise.resolve();
 
   /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
-  async function responsesOf(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly Readyz[]> {
+  async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly Readyz[]> {
     if (isShown && !fixedNodes) await whenSettled(cluster, listMs, isListOver);
     const state = cluster.getState();
     const hasReason = isSuspect(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
@@ -117,17 +117,17 @@ export function watchApiServers({
     if (nodes.length === 0) return;
     const [readings, responses] = await Promise.all([
       given ?? readTabs(nodes, wanted, { client, readFromNodes, signal, now: Date.now }),
-      responsesOf(nodes, isShown),
+      probeServers(nodes, isShown),
     ]);
     if (signal.aborted) return;
     const problems = nodes.map((node, at) => {
       const own = readings.get(node.address) ?? noReadings;
-      const [listed, reported] = [readingOf(own, 'pods').loaded, readingOf(own, 'staticPods').loaded];
+      const [listed, reported] = [getPartReading(own, 'pods').loaded, getPartReading(own, 'staticPods').loaded];
       const [containers, pods] = [lastValue(listed), lastValue(reported)];
       const response = responses[at];
       const failing = response?.kind === 'failing' ? response.checks : null;
       const problem = apiServerProblem(node, { containers, pods, failing }, Date.now());
-      return [node.address, problem ?? (containers || pods?.length ? null : unread(errorOf(listed)))] as const;
+      return [node.address, problem ?? (containers || pods?.length ? null : unread(getLoadError(listed)))] as const;
     });
     update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
   }

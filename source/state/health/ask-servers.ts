@@ -1,4 +1,4 @@
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
@@ -49,7 +49,7 @@ export function createServerAsker(options: ServerAskerOptions): ApiServerProber 
     const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectMs }) };
     const probe = async (address: string): Promise<Readyz> => {
       const port = ports.get(address) ?? defaultApiPort;
-      const response = await requestReadyz(kubeconfig.value, { host: hostOf(address), port }, limits);
+      const response = await requestReadyz(kubeconfig.value, { host: toCanonicalHost(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);
       else if (responding.delete(address)) {
         // A new configuration may have changed the port.

@@ -1,4 +1,4 @@
-import { remedyOf } from '../../domain/doctor/finding.ts';
+import { formatRemedyClause } from '../../domain/doctor/finding.ts';
 import { talosChecks } from '../../domain/health/talos-checks.ts';
 import { concludeCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -19,7 +19,7 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
 /** Returns a check only if there is a problem that no other check reports. */
 export function otherProblemChecks(state: ClusterState): readonly HealthCheck[] {
   const findings = selectOtherProblems(state).map((one) =>
-    healthFinding('failed', problemText(state, one), null, remedyOf(one)),
+    healthFinding('failed', problemText(state, one), null, formatRemedyClause(one)),
   );
   const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
   return findings.length === 0 ? [] : [concludeCheck({ ...titles, findings, reading: null })];

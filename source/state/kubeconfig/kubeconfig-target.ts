@@ -32,7 +32,7 @@ function refused(what: string, hint: string = other): AppError {
 }
 
 /** Returns null if nothing exists at the path. */
-async function placeOf(named: string): Promise<string | null> {
+async function resolveRealPath(named: string): Promise<string | null> {
   try {
     const stats = await lstat(named);
     if (!stats.isSymbolicLink()) return named;
@@ -47,7 +47,7 @@ async function placeOf(named: string): Promise<string | null> {
   }
 }
 
-function textOf(bytes: Uint8Array): string {
+function decodeFileText(bytes: Uint8Array): string {
   const decoded = decodeText(bytes);
   if ('text' in decoded) return decoded.text;
   throw refused(`the existing file cannot be read: ${decoded.problem}`);
@@ -58,7 +58,7 @@ function textOf(bytes: Uint8Array): string {
  * @throws AppError `configuration` if it is not a regular file or is too large, or a file system error.
  */
 export async function readKubeconfigTarget(named: string): Promise<KubeconfigTarget> {
-  const place = await placeOf(named);
+  const place = await resolveRealPath(named);
   if (place === null) return { path: named, text: null, bytes: new Uint8Array(), owner: null };
   // O_NONBLOCK is needed because opening a pipe would otherwise wait for its other end.
   const file = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
@@ -69,7 +69,7 @@ export async function readKubeconfigTarget(named: string): Promise<KubeconfigTar
     if (!stats.isFile()) throw refused('the path is not a regular file');
     if (size > maxKubeconfigBytes) throw refused('the existing file is larger than 4 MiB');
     const bytes = await file.readFile();
-    return { path: place, text: textOf(bytes), bytes, owner: { uid, gid } };
+    return { path: place, text: decodeFileText(bytes), bytes, owner: { uid, gid } };
   } finally {
     await file.close();
   }

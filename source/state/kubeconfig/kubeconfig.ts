@@ -162,7 +162,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   let writing: Promise<KubeconfigWritten> | null = null;
 
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
-  function problemOf(error: unknown): string {
+  function describeError(error: unknown): string {
     if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
     const { why: reason, next } = describeFileError(error);
     return `${reason}. ${next}`;
@@ -185,7 +185,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       checked = { target, plan };
       result = { request, path: target.path, plan, problem: null };
     } catch (error) {
-      result = { request, path: request.path, plan: null, problem: problemOf(error) };
+      result = { request, path: request.path, plan: null, problem: describeError(error) };
     }
     if (own === previewCount) store.setState({ look: result });
   }
@@ -201,7 +201,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       const backup = await writeTarget(target, text, { writers, backupEnding });
       return { path: target.path, backup, plan };
     } catch (error) {
-      return { problem: `not written: ${problemOf(error)}` };
+      return { problem: `not written: ${describeError(error)}` };
     }
   }
 

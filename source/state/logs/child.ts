@@ -3,7 +3,7 @@ import type { StreamEnd } from '../../talosctl/runner.ts';
 import { type Channel, dialledMs } from '../channel.ts';
 import { logCommand } from './commands.ts';
 import { createFeeder } from './intake.ts';
-import { longTailOf } from './joining.ts';
+import { getLongTailPerLog } from './joining.ts';
 import type { Track } from './track.ts';
 
 /** Lines that have not arrived after this long are assumed not to be coming. */
@@ -31,7 +31,7 @@ export interface LogChildOptions {
 }
 
 /** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
-export function streamEndOf(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
+export function waitForStreamEnd(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
   const stop = (): void => resolve(null);
   wanted.addEventListener('abort', stop);
@@ -87,7 +87,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
   if (!first) return null;
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
   const wantedTail = getLongestTail(tracks.map((track) => track.wantedTail()));
-  const tail = isLong && wantedTail >= 0 ? longTailOf(tracks.length) : wantedTail;
+  const tail = isLong && wantedTail >= 0 ? getLongTailPerLog(tracks.length) : wantedTail;
   for (const track of tracks) track.begin(tail, isLong);
   const feed = createFeeder(tracks);
   const errors = createLineSplitter();
@@ -122,7 +122,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
     },
   );
   try {
-    return await streamEndOf(end, wanted);
+    return await waitForStreamEnd(end, wanted);
   } finally {
     clearTimeout(quiet);
     silence.stop();

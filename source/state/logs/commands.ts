@@ -44,7 +44,7 @@ interface Plan {
 }
 
 /** The order is preserved. A container runs on one node and a file is read from one, so those are never grouped. */
-function groupsOf(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
+function groupShareableSources(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
   const groups = Map.groupBy(sources, (source) => {
     const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
     return isSingle ? sourceKey(source) : `shared ${commandKey(source)}`;
@@ -63,7 +63,7 @@ export function planChildren(
   isAlone: (source: LogSource) => boolean,
 ): Plan {
   const askable = sources.filter(isAskable);
-  const groups = groupsOf(askable, isAlone);
+  const groups = groupShareableSources(askable, isAlone);
   const shared = new Set<ChildPlan>();
   let count = askable.length;
   for (const group of groups.toSorted((a, b) => b.length - a.length)) {

@@ -1,4 +1,4 @@
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
@@ -44,15 +44,15 @@ function toLogInterruption(
 }
 
 /** With several nodes, an error names its node only in the dial text (see the node-down recording). */
-function isOf({ address }: LogSource, failure: ClassifiedFailure): boolean {
-  return failure.dialled !== null && failure.dialled === hostOf(address);
+function isFailureOfSource({ address }: LogSource, failure: ClassifiedFailure): boolean {
+  return failure.dialled !== null && failure.dialled === toCanonicalHost(address);
 }
 
 /** A followed log never ends by itself, so any end is an interruption. Returns null if talos-tui stopped it. */
 export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): LogInterruption | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = readErrors(stderr);
-  const own = byNode.get(source.address) ?? unnamed.find((one) => isOf(source, one));
+  const own = byNode.get(source.address) ?? unnamed.find((one) => isFailureOfSource(source, one));
   return toLogInterruption(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
 }
 
@@ -70,6 +70,6 @@ export function parseNodeLogError(line: string, sources: readonly LogSource[]): 
   const [named] = byNode;
   const failure = named?.[1] ?? unnamed[0];
   if (!failure) return null;
-  const of = (source: LogSource): boolean => source.address === named?.[0] || isOf(source, failure);
+  const of = (source: LogSource): boolean => source.address === named?.[0] || isFailureOfSource(source, failure);
   return { of, isNamed: sources.some(of), trouble: (source) => toLogInterruption(failure, source) };
 }

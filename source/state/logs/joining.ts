@@ -47,7 +47,7 @@ function createHeldLines(): HeldLines {
 export const longTail = 20_000;
 
 /** The logs of one process share the limit, because their pending lines are held in memory. */
-export function longTailOf(logs: number): number {
+export function getLongTailPerLog(logs: number): number {
   return Math.max(1000, Math.floor(longTail / logs));
 }
 

@@ -1,6 +1,6 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { Channel } from '../channel.ts';
-import { streamEndOf } from './child.ts';
+import { waitForStreamEnd } from './child.ts';
 import { logCommand } from './commands.ts';
 import { createIntake } from './intake.ts';
 import { createJoin, type JoinLine, type JoinVerdict, joinLine } from './join.ts';
@@ -47,7 +47,7 @@ export async function readTail(
       else intake.push(chunk);
     },
   });
-  const end = await streamEndOf(reading, wanted);
+  const end = await waitForStreamEnd(reading, wanted);
   clearTimeout(timer);
   if (signal.aborted) return { lines, outcome: 'failed' };
   if (!end) return { lines, outcome: 'hung' };
@@ -65,7 +65,7 @@ async function answersWithin(
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMs);
   const wanted = AbortSignal.any([signal, limit.signal]);
-  const end = await streamEndOf(follow([address], { command: ['version'], signal: wanted, onBytes() {} }), wanted);
+  const end = await waitForStreamEnd(follow([address], { command: ['version'], signal: wanted, onBytes() {} }), wanted);
   clearTimeout(timer);
   return end?.exitCode === 0 ? performance.now() - begun : null;
 }

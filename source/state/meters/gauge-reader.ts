@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
-import { diskMeterOf, type TrafficSample, trafficMeterOf } from '../../domain/meters/gauges.ts';
-import { type Gauges, metersOf, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
+import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
+import { type Gauges, getNodeMeters, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import { bootMarkerOf, isSilent, type NodeRecord } from '../../domain/node.ts';
+import { getBootMarker, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
 import { byLoad, podUses } from '../../domain/tabs/pods.ts';
@@ -115,7 +115,7 @@ export class GaugeReader {
     this.#forgetVisits(state);
     const visits = selectNodes(state.nodes)
       .filter(isReadyForGauges)
-      .map((node) => this.#visitOf(node));
+      .map((node) => this.#getEntry(node));
     const { rows, card } = this.#wanted;
     const mayRead = findPermissionBlocker(state, 'read file') === null;
     const isShown = ({ address }: Visit): boolean => address === card || rows.includes(address);
@@ -130,9 +130,9 @@ export class GaugeReader {
     for (const visit of this.#takeDue('temperature', visits, hasTemperature)) void this.#readTemperature(visit);
   }
 
-  #visitOf(node: NodeRecord): Visit {
+  #getEntry(node: NodeRecord): Visit {
     const { address } = node;
-    const visit = this.#visits.get(address) ?? { address, bootMarker: bootMarkerOf(node), dueAt: {} };
+    const visit = this.#visits.get(address) ?? { address, bootMarker: getBootMarker(node), dueAt: {} };
     this.#visits.set(address, visit);
     return visit;
   }
@@ -140,7 +140,7 @@ export class GaugeReader {
   #forgetVisits({ nodes }: ClusterState): void {
     for (const visit of this.#visits.values()) {
       const node = nodes.byId[visit.address];
-      if (node && !isSilent(node) && bootMarkerOf(node) === visit.bootMarker) continue;
+      if (node && !isSilent(node) && getBootMarker(node) === visit.bootMarker) continue;
       this.#show(visit, noGauges);
       this.#visits.delete(visit.address);
     }
@@ -169,7 +169,7 @@ export class GaugeReader {
     if (this.#abort.signal.aborted || this.#visits.get(visit.address) !== visit) return;
     update(this.#options.store, (state) => {
       const meters = selectMeters(state);
-      const old = metersOf(meters, visit.address);
+      const old = getNodeMeters(meters, visit.address);
       if (isDeepStrictEqual(old, { ...old, ...values })) return state;
       return { ...state, meters: withGauges(meters, visit.address, values) };
     });
@@ -188,7 +188,7 @@ export class GaugeReader {
     });
   }
 
-  #readerOf({ address }: Visit): ReadOfNode {
+  #createNodeReader({ address }: Visit): ReadOfNode {
     return async (part, ...words) => {
       const reading = await this.#read(part, words, [address]);
       const value = reading?.values.get(address);
@@ -202,22 +202,22 @@ export class GaugeReader {
     const addresses = visits.map(({ address }) => address);
     const reading = await this.#read('mounts', [], addresses);
     for (const visit of visits) {
-      const disk = diskMeterOf(reading?.values.get(visit.address) ?? []);
+      const disk = toDiskMeter(reading?.values.get(visit.address) ?? []);
       this.#show(visit, { disk });
       if (disk === null) this.#retry(visit, 'disk');
     }
   }
 
   async #readTraffic(visit: Visit): Promise<void> {
-    const counters = await this.#readerOf(visit)('deviceCounters');
+    const counters = await this.#createNodeReader(visit)('deviceCounters');
     const before = visit.counters;
     visit.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
-    this.#show(visit, { traffic: before && visit.counters ? trafficMeterOf(before, visit.counters) : null });
+    this.#show(visit, { traffic: before && visit.counters ? toTrafficMeter(before, visit.counters) : null });
     if (!before && visit.counters) this.#scheduleSecondSample(visit, 'traffic');
   }
 
   async #readPods(visit: Visit): Promise<void> {
-    const stats = await this.#readerOf(visit)('podStats');
+    const stats = await this.#createNodeReader(visit)('podStats');
     const [before, at] = [visit.pods, Date.now()];
     visit.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
     if (!visit.pods) return this.#show(visit, { pods: null });
@@ -234,7 +234,7 @@ export class GaugeReader {
   }
 
   async #readTemperature(visit: Visit): Promise<void> {
-    const read = this.#readerOf(visit);
+    const read = this.#createNodeReader(visit);
     const sensor = visit.sensor ?? (await findSensor(read));
     if (sensor === 'failed') return this.#retry(visit, 'temperature');
     visit.sensor = sensor;

@@ -1,6 +1,6 @@
 import { cpuPercent } from '../../domain/cpu.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { metersOf } from '../../domain/meters/meters.ts';
+import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import type { CpuSample, NodeRecord } from '../../domain/node.ts';
@@ -36,7 +36,8 @@ export interface LoadSampler {
 }
 
 /** Talos numbers its CPU samples, so an unchanged version means that there is no new sample. */
-const versionOf = (node: NodeRecord | undefined): number | undefined => node && lastValue(node.facts.cpu)?.version;
+const getCpuSampleVersion = (node: NodeRecord | undefined): number | undefined =>
+  node && lastValue(node.facts.cpu)?.version;
 
 /** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
 function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
@@ -53,7 +54,7 @@ function withLoad(state: ClusterState, address: string, cpu: number): ClusterSta
   if (!memory || node.contact.state !== 'answering') return state;
   const meters = selectMeters(state);
   const sample = { at: Date.now(), cpu, memory: memoryPercent(memory) };
-  const recent = withLoadSample(metersOf(meters, address).recent, sample);
+  const recent = withLoadSample(getNodeMeters(meters, address).recent, sample);
   const next = { ...node, shown: { ...node.shown, cpuPercent: cpu } };
   const nodes = { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } };
   return { ...state, nodes, meters: withGauges(meters, address, { recent }) };
@@ -70,9 +71,9 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
   let shown: readonly string[] = [];
   let timer: NodeJS.Timeout | null = null;
 
-  const ageOf = (address: string): number =>
+  const getCounterAgeMs = (address: string): number =>
     performance.now() - (counters.get(address)?.at ?? Number.NEGATIVE_INFINITY);
-  const isCurrent = (address: string): boolean => ageOf(address) <= maxCounterAgeMs;
+  const isCurrent = (address: string): boolean => getCounterAgeMs(address) <= maxCounterAgeMs;
 
   /** Returns true if these are the node's first counters, which need a second sample to give a value. */
   async function sample(address: string): Promise<boolean> {
@@ -107,7 +108,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const ready = shown.filter(isReady);
     const idle = ready.filter((address) => !reading.has(address));
     const fresh = idle.filter((address) => !isCurrent(address));
-    const due = fresh.length > 0 ? fresh : idle.toSorted((a, b) => ageOf(b) - ageOf(a)).slice(0, 1);
+    const due = fresh.length > 0 ? fresh : idle.toSorted((a, b) => getCounterAgeMs(b) - getCounterAgeMs(a)).slice(0, 1);
     for (const address of due) {
       void sample(address).then((isFirst) => {
         if (isFirst) setTimeout(() => abort.signal.aborted || sample(address), firstIntervalMs).unref();
@@ -124,7 +125,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     for (const address of shown) {
       const [node, old] = [nodes.byId[address], before.nodes.byId[address]];
       const isSampled = isCurrent(address) && counters.get(address)?.sample !== null;
-      if (versionOf(node) === versionOf(old) || isSampled) continue;
+      if (getCpuSampleVersion(node) === getCpuSampleVersion(old) || isSampled) continue;
       const percent = node?.cpuPercent ?? null;
       // The update is deferred so that other subscribers receive the current change first.
       if (percent !== null) queueMicrotask(() => update(store, (state) => withLoad(state, address, percent)));

@@ -1,4 +1,4 @@
-import { celsiusOf, isCpuChip, likelyCpuChips, temperatureMeterOf } from '../../domain/meters/gauges.ts';
+import { isCpuChip, likelyCpuChips, parseSensorCelsius, toTemperatureMeter } from '../../domain/meters/gauges.ts';
 import type { TemperatureMeter } from '../../domain/meters/meters.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 
@@ -27,7 +27,7 @@ export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'f
     if (name === 'refused' || !isCpuChip(name.value)) continue;
     const limit = await read('sensorFile', `${hwmon}/${chip}/temp1_crit`);
     if (limit === 'failed') return limit;
-    const critical = limit === 'refused' ? null : celsiusOf(limit.value);
+    const critical = limit === 'refused' ? null : parseSensorCelsius(limit.value);
     return { file: `${hwmon}/${chip}/temp1_input`, critical };
   }
   return 'none';
@@ -35,6 +35,6 @@ export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'f
 
 export async function readSensor(read: ReadOfNode, sensor: Sensor): Promise<TemperatureMeter | null> {
   const text = await read('sensorFile', sensor.file);
-  const celsius = typeof text === 'string' ? null : celsiusOf(text.value);
-  return celsius === null ? null : temperatureMeterOf(celsius, sensor.critical);
+  const celsius = typeof text === 'string' ? null : parseSensorCelsius(text.value);
+  return celsius === null ? null : toTemperatureMeter(celsius, sensor.critical);
 }

@@ -1,7 +1,7 @@
 import type { Failure } from '../../domain/failure.ts';
 import { isOfTheView } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { compareMinors, minorOf } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { joinFirst } from '../../domain/words.ts';
@@ -128,7 +128,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
   function getKubeconfigOutput(): KubeconfigOutput | null {
     const [program] = survey.getState().cluster.programs;
-    const minor = minorOf((program && lastValue(program.version)) ?? '');
+    const minor = getMinorVersion((program && lastValue(program.version)) ?? '');
     if (minor === null) return null;
     return compareMinors(minor, firstWithDash) < 0 ? 'file' : 'standard output';
   }

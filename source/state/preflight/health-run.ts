@@ -1,4 +1,4 @@
-import { hostOf, isAddress } from '../../domain/address.ts';
+import { isAddress, toCanonicalHost } from '../../domain/address.ts';
 import { rankAddresses } from '../../domain/choose-address.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
@@ -20,7 +20,7 @@ interface Machine {
 }
 
 /** Uses the discovery members, which talosctl compares etcd and Kubernetes with, or else the known nodes. */
-function machinesOf(state: ClusterState): readonly Machine[] {
+function listHealthTargets(state: ClusterState): readonly Machine[] {
   const members = lastValue(state.members) ?? [];
   if (members.length > 0) {
     // etcd and Kubernetes do not know a machine by its virtual IP.
@@ -32,13 +32,13 @@ function machinesOf(state: ClusterState): readonly Machine[] {
   }
   return selectNodes(state.nodes).map((node) => ({
     role: roleOfNode(node),
-    address: node.announced.addresses[0] ?? hostOf(node.address),
+    address: node.announced.addresses[0] ?? toCanonicalHost(node.address),
   }));
 }
 
 /** If any machine is unknown, none are passed. talosctl then uses discovery, and it rejects non-addresses anyway. */
 function machineFlags(state: ClusterState): readonly string[] {
-  const machines = machinesOf(state);
+  const machines = listHealthTargets(state);
   const isKnown = machines.every(({ role, address }) => role !== null && address && isAddress(address));
   if (!isKnown || machines.length === 0) return [];
   const ofRole = (wanted: Role): string =>

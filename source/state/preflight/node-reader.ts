@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { lastValue } from '../../domain/loaded.ts';
-import { minorOf } from '../../domain/minors.ts';
-import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
+import { getMinorVersion } from '../../domain/minors.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import { isGivenUp } from '../../domain/node-facts.ts';
 import { type RecordedPast, type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -68,7 +68,7 @@ function isReady({ contact, facts: { version, machineStatus } }: NodeRecord): bo
 
 /** Each Talos minor gets its own call, because a `get` reads nothing if its first node lacks the resource type. */
 function byMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
-  const groups = Map.groupBy(nodes, (node) => minorOf(lastValue(node.facts.version)?.talosVersion ?? ''));
+  const groups = Map.groupBy(nodes, (node) => getMinorVersion(lastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
 }
 
@@ -76,7 +76,10 @@ function isTimeLimit(error: NodeFailure): boolean {
   return error.kind === 'timeout' && error.connection;
 }
 
-function resultsOf<T>({ values, errors }: Reading<T>, hung: readonly string[]): ReadonlyMap<string, Result<T>> {
+function toResultsByAddress<T>(
+  { values, errors }: Reading<T>,
+  hung: readonly string[],
+): ReadonlyMap<string, Result<T>> {
   const failed = [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address));
   return new Map<string, Result<T>>([
     ...[...values].map(([address, value]) => [address, { value }] as const),
@@ -151,7 +154,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     if (reading === 'ended') return readBatch(fact, batch);
     const late = [...reading.errors].filter(([, error]) => isTimeLimit(error)).map(([address]) => address);
     const hung = batch.length > 1 ? late.filter(isAnswering) : [];
-    updateSurvey(survey, (state) => withFact(state, fact, resultsOf(reading, hung), Date.now()));
+    updateSurvey(survey, (state) => withFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
     const failed = [...reading.errors].filter(([, error]) => error.connection);
     later(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
     const parts = inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung)));
@@ -177,7 +180,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   function isDue(node: NodeRecord): boolean {
     if (node.contact.state === 'failing') begun.delete(node.address);
     if (!isReady(node)) return false;
-    const boot = String(bootMarkerOf(node));
+    const boot = String(getBootMarker(node));
     if (begun.get(node.address) === boot) return false;
     begun.set(node.address, boot);
     return true;

@@ -1,5 +1,5 @@
 import { nodeName } from '../../domain/node.ts';
-import { someOf } from '../../domain/words.ts';
+import { formatShortList } from '../../domain/words.ts';
 import type { Feed } from '../feed.ts';
 import { within } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
@@ -24,7 +24,7 @@ export async function readLive(
   const late = (nodes ? selectNodes(nodes) : [])
     .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
     .map(nodeName);
-  const waiting = late.length === 0 ? '' : `, waiting for ${someOf(late, 3)}`;
+  const waiting = late.length === 0 ? '' : `, waiting for ${formatShortList(late, 3)}`;
   return `reading all nodes again timed out (${liveMs / 1000} s)${waiting}`;
 }
 

@@ -8,7 +8,7 @@ const version = 'age-encryption.org/v1\n';
 const armor = { begin: '-----BEGIN AGE ENCRYPTED FILE-----', end: '-----END AGE ENCRYPTED FILE-----' };
 
 /** Detects the format by content, not by name. Returns null if unencrypted. @throws a file system error. */
-export async function ageFormatOf(file: string): Promise<'binary' | 'armored' | null> {
+export async function detectAgeFormat(file: string): Promise<'binary' | 'armored' | null> {
   const handle = await open(file, 'r');
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(1024), 0, 1024, 0);

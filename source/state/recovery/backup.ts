@@ -1,11 +1,11 @@
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { bytesText } from '../../domain/bytes.ts';
-import { abandoned, backupsOf } from '../../domain/recovery/snapshots.ts';
+import { abandoned, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import {
   backupName,
-  fingerprintOf,
+  getClusterFingerprint,
   occasionName,
   type SnapshotOccasion,
   type SnapshotOwner,
@@ -14,7 +14,7 @@ import {
 import { type DatedSnapshot, isInFuture, outdated } from '../../domain/snapshot-order.ts';
 import { isThereSync, makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
-import { revisionOf } from '../etcd-database.ts';
+import { readSnapshotRevision } from '../etcd-database.ts';
 import {
   alreadyThere,
   cannotBeKept,
@@ -55,7 +55,8 @@ export interface TakenBackup extends VerifiedSnapshot {
   readonly notDeleted: readonly string[];
 }
 
-const folderOf = ({ target }: BackupJob): string => ('folder' in target ? target.folder : path.dirname(target.file));
+const getTargetFolder = ({ target }: BackupJob): string =>
+  'folder' in target ? target.folder : path.dirname(target.file);
 
 async function removeAll(folder: string, files: readonly string[]): Promise<readonly string[]> {
   const problems: string[] = [];
@@ -72,8 +73,8 @@ async function tidy(
 ): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'unproven' | 'notDeleted'>> {
   const { cluster, keep } = job;
   if (keep === null) return { deleted: [], earlier: [], unproven: [], notDeleted: [] };
-  const folder = folderOf(job);
-  const others = backupsOf(await readdir(folder), cluster).filter(
+  const folder = getTargetFolder(job);
+  const others = listClusterBackups(await readdir(folder), cluster).filter(
     ({ kind, file, before }) => kind === 'backup' && before === job.before && file !== newest.file,
   );
   const { expired, earlier } = outdated(
@@ -90,10 +91,10 @@ async function tidy(
 async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenBackup | NotTaken> {
   const { target, cluster, encrypt, now, signal } = job;
   const { info, snapshot } = plain;
-  const encrypted = path.join(folderOf(job), `${unfinishedName(cluster, now)}.age`);
+  const encrypted = path.join(getTargetFolder(job), `${unfinishedName(cluster, now)}.age`);
   try {
     const written = encrypt ? await encrypt(snapshot.path, encrypted, signal) : snapshot;
-    const dated = { at: now, revision: info?.revision ?? (await revisionOf(snapshot.path)) ?? 0 };
+    const dated = { at: now, revision: info?.revision ?? (await readSnapshotRevision(snapshot.path)) ?? 0 };
     const name = job.before ? occasionName(cluster, dated, job.before) : backupName(cluster, dated, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
     const problem = await giveName(file, written.path);
@@ -141,7 +142,7 @@ async function notHere(job: BackupJob, folder: string, error: unknown): Promise<
  */
 export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken> {
   const { target, cluster, encrypt, privateFolder, now } = job;
-  const folder = folderOf(job);
+  const folder = getTargetFolder(job);
   const at = encrypt ? privateFolder : folder;
   try {
     if ('file' in target && isThereSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
@@ -167,17 +168,19 @@ export interface NewestBackup {
 type NotePlace = Pick<BackupJob, 'privateFolder' | 'cluster'>;
 
 /** `name` can be overridden because earlier versions named the note after the cluster. */
-const noteOf = ({ privateFolder, cluster }: NotePlace, name = fingerprintOf(cluster) ?? cluster.name): string =>
-  path.join(privateFolder, `newest-${name}.json`);
+const getNotePath = (
+  { privateFolder, cluster }: NotePlace,
+  name = getClusterFingerprint(cluster) ?? cluster.name,
+): string => path.join(privateFolder, `newest-${name}.json`);
 
 /** The live view reads this note, as it does not know where jobs save snapshots. @throws a file system error. */
 export function noteNewest(job: NotePlace, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
-  writeText(noteOf(job), JSON.stringify(newest));
+  writeText(getNotePath(job), JSON.stringify(newest));
 }
 
 function readNote(job: NotePlace): NewestBackup | null {
-  const note = readJson(noteOf(job)) ?? readJson(noteOf(job, job.cluster.name)) ?? {};
+  const note = readJson(getNotePath(job)) ?? readJson(getNotePath(job, job.cluster.name)) ?? {};
   const { path: noted, at } = note as Partial<NewestBackup>;
   return typeof noted === 'string' && typeof at === 'number' ? { path: noted, at } : null;
 }
@@ -192,7 +195,9 @@ export async function findNewest(job: NotePlace, now: number): Promise<NewestBac
   for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
     const files = await readdir(folder).catch(() => []);
     if (noted && files.some((file) => path.join(folder, file) === noted.path)) candidates.push(noted);
-    candidates.push(...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })));
+    candidates.push(
+      ...listClusterBackups(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })),
+    );
   }
   // A date in the future would hide a job that has stopped.
   return (

@@ -1,9 +1,9 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { backupsOf, type ChosenBackup, chooseBackup, mayBeSnapshot } from '../../domain/recovery/snapshots.ts';
+import { type ChosenBackup, chooseBackup, listClusterBackups, mayBeSnapshot } from '../../domain/recovery/snapshots.ts';
 import { readSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { revisionOf } from '../etcd-database.ts';
+import { readSnapshotRevision } from '../etcd-database.ts';
 
 /** The time in the name is preferred, because copying a file may change its modification time. */
 async function savedAt(folder: string, file: string): Promise<number> {
@@ -18,8 +18,8 @@ export async function chooseSnapshot(
 ): Promise<ChosenBackup | { readonly problem: string }> {
   const files = await readdir(folder);
   const own = [];
-  for (const one of backupsOf(files, owner)) {
-    own.push({ ...one, revision: one.revision || ((await revisionOf(path.join(folder, one.file))) ?? 0) });
+  for (const one of listClusterBackups(files, owner)) {
+    own.push({ ...one, revision: one.revision || ((await readSnapshotRevision(path.join(folder, one.file))) ?? 0) });
   }
   const unknown = await Promise.all(
     files

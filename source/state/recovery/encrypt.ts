@@ -6,7 +6,7 @@ import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
-import { ageFormatOf, withoutArmor } from './age-format.ts';
+import { detectAgeFormat, withoutArmor } from './age-format.ts';
 
 /** Returns a description of the problem, or null if the recipient is usable. */
 export function recipientProblem(recipient: string): string | null {
@@ -23,9 +23,9 @@ export function recipientProblem(recipient: string): string | null {
 
 type Bytes = globalThis.ReadableStream<Uint8Array>;
 
-const bytesOf = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableStream<Uint8Array> as Bytes;
+const toByteStream = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableStream<Uint8Array> as Bytes;
 
-const openFileStream = (file: string, signal: AbortSignal): Bytes => bytesOf(createReadStream(file, { signal }));
+const openFileStream = (file: string, signal: AbortSignal): Bytes => toByteStream(createReadStream(file, { signal }));
 
 /** The file is written in chunks, because a database can be gigabytes in size. */
 async function write(to: string, chunks: Bytes, expected: number | null): Promise<RunSnapshot> {
@@ -84,8 +84,8 @@ export async function decryptFile(
     return isOfFile ? `${keyFile} cannot be read: ${explainError(error)}` : `an age key in ${keyFile} is incomplete`;
   }
   try {
-    const isArmored = (await ageFormatOf(from)) === 'armored';
-    const chunks = isArmored ? bytesOf(Readable.from(withoutArmor(from, signal))) : openFileStream(from, signal);
+    const isArmored = (await detectAgeFormat(from)) === 'armored';
+    const chunks = isArmored ? toByteStream(Readable.from(withoutArmor(from, signal))) : openFileStream(from, signal);
     await write(to, await decrypter.decrypt(chunks), null);
     return null;
   } catch (error) {

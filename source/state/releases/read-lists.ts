@@ -1,6 +1,6 @@
 import type { KubernetesReleases } from '../../domain/kubernetes-releases.ts';
-import { minorOf } from '../../domain/minors.ts';
-import { latestOf, listMinorsToFetch, stableVersionsIn, withdrawnIn } from '../../domain/releases/listed.ts';
+import { getMinorVersion } from '../../domain/minors.ts';
+import { listLatestPatches, listMinorsToFetch, stableVersionsIn, withdrawnIn } from '../../domain/releases/listed.ts';
 
 interface Problem {
   readonly problem: string;
@@ -55,7 +55,7 @@ export async function readTalosList(download: Download, url: string): Promise<Ta
   const offered = stableVersionsIn(good.value);
   if (offered.length === 0) return { problem: 'the response is not a list of Talos versions' };
   const withdrawn = 'problem' in broken ? null : withdrawnIn(broken.value, offered);
-  return { latest: latestOf(offered), withdrawn };
+  return { latest: listLatestPatches(offered), withdrawn };
 }
 
 const notAVersion = { problem: 'the response is not the expected Kubernetes version' };
@@ -81,7 +81,7 @@ export async function readKubernetesList(
   const latest: string[] = [];
   for (const [index, response] of answers.entries()) {
     if (typeof response !== 'string') return response;
-    if (minorOf(response) !== minors[index]) return notAVersion;
+    if (getMinorVersion(response) !== minors[index]) return notAVersion;
     latest.push(response);
   }
   return { latest };

@@ -55,7 +55,7 @@ export interface ReleaseSource {
 
 const refreshEveryMs = 6 * 3_600_000;
 const toIsoDate = (now: number): string => new Date(now).toISOString().slice(0, 10);
-const hostOf = (address: string): string => URL.parse(address)?.host ?? 'an invalid address';
+const getUrlHost = (address: string): string => URL.parse(address)?.host ?? 'an invalid address';
 
 export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSource {
   const { known, factory, kubernetes: address, file, download, now } = options;
@@ -66,10 +66,10 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     return data?.factory === factory ? data : { version: 1, factory };
   }
 
-  function tableOf({ date, latest, withdrawn = [], kubernetes }: Kept): ReleaseTable {
+  function buildTable({ date, latest, withdrawn = [], kubernetes }: Kept): ReleaseTable {
     // A future date is rejected, or a list saved with a wrong clock would look recent for a long time.
     const listed = (from: string, date?: string, latest?: readonly string[]) =>
-      date && latest?.length && date <= toIsoDate(now()) ? { source: hostOf(from), date, latest } : null;
+      date && latest?.length && date <= toIsoDate(now()) ? { source: getUrlHost(from), date, latest } : null;
     const ofKubernetes =
       kubernetes?.address === address ? listed(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
     return {
@@ -83,11 +83,11 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   /** This is the reason the cache could not be saved, or null if the file is up to date. */
   let notSaved: string | null = null;
   let asking: Promise<string> | null = null;
-  const store = createStore(() => tableOf(kept));
+  const store = createStore(() => buildTable(kept));
 
   function take(next: Kept): void {
     kept = next;
-    const table = tableOf(kept);
+    const table = buildTable(kept);
     if (JSON.stringify(table) !== JSON.stringify(store.getState())) store.setState(table, true);
   }
 
@@ -120,7 +120,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   async function fetchAll(): Promise<string> {
     // The time is saved first, so that a request that hangs or is interrupted also counts.
     keep({ askedAt: now() });
-    const hosts = [factory, ...(address === null ? [] : [address])].map(hostOf);
+    const hosts = [factory, ...(address === null ? [] : [address])].map(getUrlHost);
     const problems = await Promise.all([fetchTalos(), ...(address === null ? [] : [fetchKubernetes(address)])]);
     const updated = hosts.filter((_, index) => problems[index] === null).join(' and ');
     const saved = notSaved === null ? '' : `, but not saved for the next start (${notSaved})`;

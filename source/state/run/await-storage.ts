@@ -1,10 +1,10 @@
 import { awaitedFor, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import { type StatusMarks, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
-import { type EffectContext, nodeOf, type Of } from './effect-context.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 
 export const betweenReadsMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after 30 at most. */
@@ -15,7 +15,7 @@ export async function readRunStorage(
   { tools, state, answer }: EffectContext,
   signal: AbortSignal,
 ): Promise<StorageReadResult> {
-  const node = turnOf(state())?.node ?? nodeOf(state(), '');
+  const node = getCurrentStep(state())?.node ?? getCurrentRunNode(state(), '');
   const read = await tools.handlers
     .readStorage(node, signal)
     .catch((error: unknown) => ({ problem: explainError(error) }));
@@ -25,7 +25,7 @@ export async function readRunStorage(
 }
 
 /** Progress is left out, because it changes only the messages and is not worth a line in the journal. */
-const keysOf = (blockers: readonly StorageBlocker[]): string =>
+const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
   JSON.stringify(blockers.map(({ key, extent }) => [key, extent]).toSorted());
 
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
@@ -42,7 +42,8 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
     const { awaited, marks: next } = awaitedFor(context.state(), storage, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
     notify(summarizeStorageBlockers(awaited));
-    if (keysOf(awaited) !== keysOf(last)) context.answer({ type: 'storage awaited', ticket, awaited });
+    if (serializeBlockers(awaited) !== serializeBlockers(last))
+      context.answer({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + betweenReadsMs : 0;
     [marks, last] = [next, awaited];
     await pause(betweenReadsMs, signal);
@@ -55,7 +56,7 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
 }
 
 /** Polls the storage until nothing blocks the current node. Pauses the run if progress stalls. */
-export function awaitStorage(context: EffectContext, { ticket }: Of<'await storage'>): void {
+export function awaitStorage(context: EffectContext, { ticket }: EffectOfType<'await storage'>): void {
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
     const event = await waitUntilWhole(context, ticket, signal);

@@ -1,6 +1,6 @@
 import { describeRunTask } from '../../domain/run/kinds.ts';
 import { begin } from '../../domain/run/machine.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatErrorWithHint } from './dispatcher.ts';
@@ -26,7 +26,7 @@ function leftStep(stateFolder: string, clusterId: string, steps: Steps): string 
     if (stand.kind !== 'running') continue;
     const { child } = stand;
     const which = child === null ? '' : ` (pid ${child.pid} on ${child.host})`;
-    const name = turnOf(state)?.node.name ?? step.command.node;
+    const name = getCurrentStep(state)?.node.name ?? step.command.node;
     return sanitizeLine(
       `talosctl ${step.action} of ${name}${which}, from the previous run, is still running: wait until it exits, or kill it; if you are sure that it is gone, remove ${folder}`,
     );
@@ -42,7 +42,7 @@ export type Held =
   | { readonly kind: 'ours'; readonly session: Session }
   | { readonly kind: 'theirs'; readonly words: string; readonly viewer: Viewer };
 
-export function runViewOf(held: Held): RunView {
+export function toRunView(held: Held): RunView {
   switch (held.kind) {
     case 'ours':
       return { kind: 'ours', run: held.session.progress() };
@@ -64,7 +64,7 @@ export interface RunPlace {
   readonly isReadOnly: boolean;
 }
 
-export function refusalOf(held: Held): string | null {
+export function findNewRunBlocker(held: Held): string | null {
   if (held.kind === 'ours' && !held.session.isFinished()) {
     const { phase, plan } = held.session.state();
     return phase === 'ended'

@@ -55,7 +55,7 @@ export function createRunTasks(): RunTasks {
   };
 }
 
-export type Of<Type extends RunEffect['type']> = Extract<RunEffect, { readonly type: Type }>;
+export type EffectOfType<Type extends RunEffect['type']> = Extract<RunEffect, { readonly type: Type }>;
 
 /** Gives the effects access to their run. */
 export interface EffectContext {
@@ -82,7 +82,7 @@ export const isAtWork = ({ phase, step }: RunState, ticket: number): boolean =>
   (phase === 'working' || phase === 'failed') && step?.ticket === ticket;
 
 /** An effect always applies to the current node. @throws RangeError if `address` is another node's */
-export function nodeOf({ plan, at }: RunState, address: string): RunNode {
+export function getCurrentRunNode({ plan, at }: RunState, address: string): RunNode {
   const node = plan.nodes[at];
   if (node?.address !== address) throw new RangeError(`it is not the turn of ${address}`);
   return node;

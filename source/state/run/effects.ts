@@ -1,10 +1,10 @@
 import { isInOwnDrain } from '../../domain/run/left-running.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { awaitStorage } from './await-storage.ts';
-import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isAtWork } from './effect-context.ts';
 import { runFinalCheck } from './final-check.ts';
 import { createOutageGuard, createQuestionAge, type OutageGuard } from './guards.ts';
 import type { CheckResult, StatusReporter } from './hands.ts';
@@ -15,13 +15,13 @@ import { createWatching } from './watching.ts';
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
  * or the new configuration may cut it off.
  */
-function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: Of<'ask'>): void {
+function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: EffectOfType<'ask'>): void {
   const { handlers, limits } = tools;
-  const node = nodeOf(state(), address);
+  const node = getCurrentRunNode(state(), address);
   const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
     (phase === 'confirming' || phase === 'paused') && currentTicket === ticket;
   // A trial without a timeout stays active until the next reboot, whatever is on the disk.
-  if (turnOf(state())?.own.condition !== 'on trial') return;
+  if (getCurrentStep(state())?.own.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
     // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
     for (let unread = 0; unread < 2; ) {
@@ -91,7 +91,7 @@ export function createEffects(context: EffectContext): Effects {
       }
     },
     nudge(address) {
-      if (turnOf(state())?.node.address === address) watching.nudge();
+      if (getCurrentStep(state())?.node.address === address) watching.nudge();
     },
     endOldQuestion: age.endIfOver,
   };
@@ -100,7 +100,7 @@ export function createEffects(context: EffectContext): Effects {
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function runCheckEffect(
   { tools, state, onChecks }: EffectContext,
-  effect: Of<'prepare' | 'check' | 'gate'>,
+  effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   tell: StatusReporter,
   signal: AbortSignal,
 ): Promise<RunEvent> {
@@ -110,13 +110,13 @@ async function runCheckEffect(
     return { type: 'prepared', ticket, ...(await handlers.prepare(run, tell, signal).catch(problems)) };
   }
   if (effect.type === 'gate') {
-    const next = turnOf(run)?.node ?? nodeOf(run, '');
+    const next = getCurrentStep(run)?.node ?? getCurrentRunNode(run, '');
     const reason = await handlers.gate(run.plan, next, tell, signal).catch(explainError);
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
   const fault = (error: unknown): CheckResult => ({ blocked: [explainError(error)], found: null, checks: [] });
-  const result = await handlers.check(run, nodeOf(run, address), action, tell, signal).catch(fault);
+  const result = await handlers.check(run, getCurrentRunNode(run, address), action, tell, signal).catch(fault);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
@@ -133,7 +133,7 @@ async function runCheckEffect(
 
 function startCheckEffect(
   context: EffectContext,
-  effect: Of<'prepare' | 'check' | 'gate'>,
+  effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   phase: RunState['phase'],
 ): void {
   const isWanted = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
@@ -145,12 +145,17 @@ function startCheckEffect(
   });
 }
 
-function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, effect: Of<'start' | 'attach'>): void {
+function runStep(
+  context: EffectContext,
+  guard: OutageGuard,
+  drain: OwnDrain,
+  effect: EffectOfType<'start' | 'attach'>,
+): void {
   const { tools, tasks, stepHandler, state, stepAt } = context;
   const { step } = state();
   if (step?.ticket !== effect.ticket) return;
   const { address, ticket } = effect;
-  const node = nodeOf(state(), address);
+  const node = getCurrentRunNode(state(), address);
   const of = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
   const start = async (signal: AbortSignal): Promise<void> => {
     const findTargetMismatch = async (): Promise<string | null> =>
@@ -181,10 +186,13 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
   );
 }
 
-function endStep({ tasks, stepHandler, state, say }: EffectContext, { address, ticket }: Of<'end step'>): void {
+function endStep(
+  { tasks, stepHandler, state, say }: EffectContext,
+  { address, ticket }: EffectOfType<'end step'>,
+): void {
   const { step } = state();
   if (step?.ticket !== ticket) return;
-  const node = nodeOf(state(), address);
+  const node = getCurrentRunNode(state(), address);
   tasks.begin(
     'end step',
     () => true,
@@ -197,10 +205,10 @@ function endStep({ tasks, stepHandler, state, say }: EffectContext, { address, t
 
 function setCordon(
   { tools, tasks, state, answer }: EffectContext,
-  { type, address, ticket }: Of<'cordon' | 'uncordon'>,
+  { type, address, ticket }: EffectOfType<'cordon' | 'uncordon'>,
   observeAgain: () => void,
 ): void {
-  const node = nodeOf(state(), address);
+  const node = getCurrentRunNode(state(), address);
   tasks.begin(
     'cordon',
     (now) => isAtWork(now, ticket),
@@ -222,17 +230,17 @@ function isLostElsewhere({ tools }: EffectContext, { step }: RunState): boolean 
  * The grace period is cancelled if the node's condition changes or talosctl exits, because the next observation then
  * reports what is still missing.
  */
-function grace(context: EffectContext, { address, ticket }: Of<'grace'>): void {
+function grace(context: EffectContext, { address, ticket }: EffectOfType<'grace'>): void {
   const { tools, tasks, state, answer, isStuck } = context;
   const begun = state();
-  const conditionOf = (run: RunState) => turnOf(run)?.own.condition;
+  const getCondition = (run: RunState) => getCurrentStep(run)?.own.condition;
   // The drain takes minutes and may still be running, whereas the final uncordon takes only seconds.
-  if (isLostElsewhere(context, begun) && conditionOf(begun) !== 'left cordoned') return;
+  if (isLostElsewhere(context, begun) && getCondition(begun) !== 'left cordoned') return;
   const isWanted = (now: RunState): boolean =>
     now.phase === 'working' &&
     now.step?.ticket === ticket &&
     now.step.end === begun.step?.end &&
-    conditionOf(now) === conditionOf(begun);
+    getCondition(now) === getCondition(begun);
   tasks.begin('grace', isWanted, async (signal) => {
     await pause(tools.limits.grace, signal);
     while (isStuck() && !signal.aborted) await pause(tools.limits.retry, signal);

@@ -4,7 +4,7 @@ import { problemSummary } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { betweenReadsMs, readRunStorage } from './await-storage.ts';
-import type { EffectContext, Of } from './effect-context.ts';
+import type { EffectContext, EffectOfType } from './effect-context.ts';
 
 async function readRound(context: EffectContext, last: FinalRound | null, signal: AbortSignal): Promise<FinalRound> {
   const run = context.state();
@@ -16,7 +16,7 @@ async function readRound(context: EffectContext, last: FinalRound | null, signal
 }
 
 /** Assesses the cluster after the last node, using the same wait and checks as between two nodes. */
-export function runFinalCheck(context: EffectContext, { ticket }: Of<'final check'>): void {
+export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'final check'>): void {
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
     const { notify, done } = context.reporter(signal);

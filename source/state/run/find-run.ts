@@ -22,7 +22,7 @@ export type FindRunResult =
   | { readonly kind: 'broken'; readonly words: string };
 
 /** Reads only the header, for a journal that is damaged. Returns null if the header is unreadable too. */
-function clusterOf(file: string): string | null {
+function readJournalClusterId(file: string): string | null {
   try {
     const descriptor = openSync(file, 'r');
     try {
@@ -73,7 +73,7 @@ export function findRun(stateFolder: string, clusterId: string): FindRunResult {
     const result = read(file);
     if ('problem' in result) {
       // A journal whose cluster is unknown may belong to this cluster.
-      const isOurs = [clusterId, null].includes(clusterOf(file));
+      const isOurs = [clusterId, null].includes(readJournalClusterId(file));
       if (isOurs && isNewest && !isReported(file))
         return { kind: 'broken', words: describeJournalError(file, result.problem) };
       continue;

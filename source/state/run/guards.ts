@@ -4,7 +4,7 @@ import {
   findLastCopyBlockers,
   findNodeStorageBlockers,
 } from '../../domain/run/storage-wait.ts';
-import { needsWholeData, turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep, needsWholeData } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -12,7 +12,7 @@ import { pause } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
 import type { StatusReporter } from './hands.ts';
-import type { StepOf } from './step-hand.ts';
+import type { StepTarget } from './step-hand.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
 interface QuestionAge {
@@ -29,7 +29,7 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
   const isAsked = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
 
   function end(): void {
-    const name = turnOf(state())?.node.name ?? '';
+    const name = getCurrentStep(state())?.node.name ?? '';
     const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
     answer({ type: 'disturbed', reasons: [message] });
   }
@@ -77,13 +77,13 @@ export interface OutageGuard {
    * Returns the reason the step must not start, or null. `isDrained` means that the run has drained the node, which in
    * itself degrades the storage.
    */
-  readonly mayStart: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  readonly mayStart: (of: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
   readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
   /** Repeats the check until the reboot, and stops talosctl before it if something would be lost. */
-  readonly watch: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<void>;
+  readonly watch: (of: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<void>;
 }
 
 const storageChanged = (blockers: readonly StorageBlocker[]): string =>
@@ -104,7 +104,12 @@ async function dataObjection(
 }
 
 /** Reads everything concurrently, so that no result is older than the slowest read. */
-async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDrained: boolean, signal: AbortSignal) {
+async function objectionsTo(
+  context: EffectContext,
+  { node, step }: StepTarget,
+  isDrained: boolean,
+  signal: AbortSignal,
+) {
   const { handlers } = context.tools;
   const run = context.state();
   const [members, server, data] = await Promise.all([
@@ -132,25 +137,25 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
   const { limits } = tools;
   let asking: AbortController | null = null;
 
-  const isOver = ({ step: { ticket } }: StepOf, signal: AbortSignal): boolean =>
+  const isOver = ({ step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
     signal.aborted || !isAtWork(state(), ticket) || state().step?.end !== null;
 
-  const standOf = ({ step: { ticket } }: StepOf) => {
+  const getStoppability = ({ step: { ticket } }: StepTarget) => {
     const followed = stepHandler.followed();
-    const isEmpty = turnOf(state())?.own.before?.isDrainedFirst === true;
+    const isEmpty = getCurrentStep(state())?.own.before?.isDrainedFirst === true;
     return stoppable(followed?.ticket === ticket ? followed.told : null, isEmpty);
   };
 
-  async function stop(of: StepOf, reason: string, signal: AbortSignal): Promise<void> {
-    while (standOf(of) === 'later' && !isOver(of, signal)) await pause(nearMs, signal);
-    if (isOver(of, signal) || standOf(of) !== 'now') return;
+  async function stop(of: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
+    while (getStoppability(of) === 'later' && !isOver(of, signal)) await pause(nearMs, signal);
+    if (isOver(of, signal) || getStoppability(of) !== 'now') return;
     answer({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
     const problem = await stepHandler.end(of);
     if (problem !== null && !signal.aborted) say(problem);
   }
 
   async function judge(
-    of: StepOf,
+    of: StepTarget,
     isDrained: boolean,
     tell: StatusReporter,
     signal: AbortSignal,
@@ -191,7 +196,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
       return null;
     },
     async watch(of, isDrained, signal) {
-      const isStoppable = (): boolean => !isOver(of, signal) && standOf(of) !== 'no';
+      const isStoppable = (): boolean => !isOver(of, signal) && getStoppability(of) !== 'no';
       for (let losses = 0; isStoppable(); ) {
         await pause(limits.members, signal);
         const blocker = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;

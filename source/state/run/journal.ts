@@ -109,7 +109,7 @@ const appending = constants.O_RDWR | constants.O_APPEND | constants.O_NOFOLLOW;
 
 const runsFolder = (stateFolder: string): string => path.join(stateFolder, 'runs');
 
-export const stateFolderOf = (journal: string): string => path.dirname(path.dirname(journal));
+export const getJournalStateFolder = (journal: string): string => path.dirname(path.dirname(journal));
 
 /** Removes a partly written line. Returns false if that is not possible now. */
 function cutTo(descriptor: number, length: number): boolean {
@@ -121,7 +121,7 @@ function cutTo(descriptor: number, length: number): boolean {
   }
 }
 
-function journalOf(file: string, descriptor: number, lengthBefore: number): Journal {
+function createJournalWriter(file: string, descriptor: number, lengthBefore: number): Journal {
   let length = lengthBefore;
   const write = (line: Buffer): void => {
     // The remains of an earlier failed write must not become the start of this line.
@@ -161,7 +161,7 @@ function createAt(file: string, plan: RunPlan, at: number): Journal {
     writeAll(descriptor, header);
     fsyncSync(descriptor);
     syncFolder(folder);
-    return journalOf(file, descriptor, header.length);
+    return createJournalWriter(file, descriptor, header.length);
   } catch (error) {
     // No clean-up is needed, because a partial first line is read as a run that never started.
     closeSync(descriptor);
@@ -213,7 +213,7 @@ function reopen(file: string): Reopened | null {
     fchmodSync(descriptor, 0o600);
     ftruncateSync(descriptor, record.length);
     fsyncSync(descriptor);
-    return { journal: journalOf(file, descriptor, record.length), record };
+    return { journal: createJournalWriter(file, descriptor, record.length), record };
   } catch (error) {
     closeSync(descriptor);
     throw error;

@@ -2,7 +2,12 @@ import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolderSync, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
-import { type ProcessIdentity, presenceOf, processIdentityOf, toIdentity } from '../../run-step/process-identity.ts';
+import {
+  getProcessIdentity,
+  getProcessStatus,
+  type ProcessIdentity,
+  toIdentity,
+} from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -25,7 +30,7 @@ interface Row {
   readonly numbers: () => readonly number[];
 }
 
-function rowOf(stateFolder: string, clusterId: string): Row {
+function openLockFiles(stateFolder: string, clusterId: string): Row {
   const folder = path.join(stateFolder, 'locks');
   makePrivateFolderSync(folder);
   // The cluster ID is hashed because it is external data, and may be any text of any length.
@@ -50,7 +55,7 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   const by = toIdentity(content);
   const file = row.file(number);
   if (by === null) return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
-  const presence = presenceOf(by);
+  const presence = getProcessStatus(by);
   if (presence === 'gone') return null;
   const time = typeof content?.since === 'string' ? content.since.slice(0, 16).replace('T', ' ') : null;
   const since = time === null ? '' : `, since ${time} UTC`;
@@ -64,7 +69,7 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
 }
 
 export function isTaken(stateFolder: string, clusterId: string): boolean {
-  const row = rowOf(stateFolder, clusterId);
+  const row = openLockFiles(stateFolder, clusterId);
   const by = holds(row, highest(row))?.by;
   return by != null && by.pid !== process.pid;
 }
@@ -93,7 +98,7 @@ function claim(row: Row, number: number, content: unknown): boolean {
  */
 export function lockCluster(stateFolder: string, clusterId: string, now: number): ClusterLock {
   try {
-    return take(rowOf(stateFolder, clusterId), now);
+    return take(openLockFiles(stateFolder, clusterId), now);
   } catch (error) {
     const message = `cannot write a lock in ${stateFolder}: ${explainError(error)}`;
     throw new AppError('other', message, 'Without it two runs could change the cluster at once.', error);
@@ -105,7 +110,7 @@ function take(row: Row, now: number): ClusterLock {
   const held = holds(row, last);
   if (held !== null) return held;
   const number = last + 1;
-  const content = { ...processIdentityOf(process.pid), since: new Date(now).toISOString() };
+  const content = { ...getProcessIdentity(process.pid), since: new Date(now).toISOString() };
   // Another process won the race, and the next attempt finds out which.
   if (!claim(row, number, content)) return take(row, now);
   for (const lower of row.numbers().filter((other) => other < number)) rmSync(row.file(lower), { force: true });

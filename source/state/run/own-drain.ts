@@ -1,21 +1,21 @@
 import { isDrainedByTalos, leavesCordonToTalos } from '../../domain/run/drain-first.ts';
-import { isDrainedNow, turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep, isDrainedNow } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
-import type { StepOf } from './step-hand.ts';
+import type { StepTarget } from './step-hand.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const hasOwnDrain = (state: RunState): boolean =>
-  turnOf(state)?.own.before?.isDrainedFirst === true || (state.step?.action === 'apply' && isDrainedNow(state));
+  getCurrentStep(state)?.own.before?.isDrainedFirst === true || (state.step?.action === 'apply' && isDrainedNow(state));
 
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
 export interface OwnDrain {
   /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
-  readonly start: (of: StepOf, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
+  readonly start: (of: StepTarget, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
   /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
-  readonly withUndo: (of: StepOf, signal: AbortSignal) => StepOf;
+  readonly withUndo: (of: StepTarget, signal: AbortSignal) => StepTarget;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
   readonly cancel: () => boolean;
   /** Resolves once no drain is running, and a node whose step was not started is uncordoned. */
@@ -36,12 +36,14 @@ export function createOwnDrain(
   let starting = Promise.resolve();
 
   /** A cordon that an administrator set before the step is left in place. */
-  const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
-    turnOf(state())?.own.before?.cordoned === true ? null : handlers.setCordon(node, false, signal).catch(explainError);
+  const uncordon = async ({ node }: StepTarget, signal: AbortSignal): Promise<string | null> =>
+    getCurrentStep(state())?.own.before?.cordoned === true
+      ? null
+      : handlers.setCordon(node, false, signal).catch(explainError);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
   /** Returns the reason the step must not start, or null. */
-  async function drain(of: StepOf, warn: (problem: string) => void): Promise<Refusal | null> {
+  async function drain(of: StepTarget, warn: (problem: string) => void): Promise<Refusal | null> {
     const stop = new AbortController();
     const ended = Promise.withResolvers<string | null>();
     const isWanted = (now: RunState): boolean => isAtWork(now, of.step.ticket);
@@ -77,7 +79,7 @@ export function createOwnDrain(
   }
 
   /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
-  async function handOver(of: StepOf, warn: (problem: string) => void, signal: AbortSignal) {
+  async function handOver(of: StepTarget, warn: (problem: string) => void, signal: AbortSignal) {
     if (!leavesCordonToTalos(of.step)) return null;
     const left = await uncordon(of, signal);
     if (left !== null) warn(left);

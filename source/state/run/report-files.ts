@@ -1,12 +1,18 @@
 import { existsSync } from 'node:fs';
 import { type CordonedNode, cordonsLeft, isInOwnDrain, otherCordons } from '../../domain/run/left-running.ts';
-import { describeDowngradeOption, nextOf, type RunReport, reportOf, upgradedNodes } from '../../domain/run/report.ts';
+import {
+  buildRunReport,
+  describeDowngradeOption,
+  describeNextUpgradeStep,
+  type RunReport,
+  upgradedNodes,
+} from '../../domain/run/report.ts';
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { EffectHandlers } from './hands.ts';
-import { stateFolderOf } from './journal.ts';
+import { getJournalStateFolder } from './journal.ts';
 import { noteOwnCordons, ownCordons } from './own-cordons.ts';
 import type { Live } from './run-progress.ts';
 
@@ -33,7 +39,7 @@ function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly Co
     isLeft && (cordoned?.some((one) => one.address === address) ?? true),
   ]);
   try {
-    noteOwnCordons(stateFolderOf(journal), state.plan.clusterId, Object.fromEntries(left));
+    noteOwnCordons(getJournalStateFolder(journal), state.plan.clusterId, Object.fromEntries(left));
   } catch {
     // A failure is ignored, because the report lists the cordons as well.
   }
@@ -49,15 +55,15 @@ export async function reportRun(live: Live, handlers: EffectHandlers, signal: Ab
     ? await handlers.installImages({ ...plan, nodes: upgradedNodes(track.state) }, signal)
     : {};
   const cordoned = await handlers.listCordons(signal);
-  const isPathDone = isUpgrade && isComplete(track.state) && nextOf(track.state) === null;
+  const isPathDone = isUpgrade && isComplete(track.state) && describeNextUpgradeStep(track.state) === null;
   const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
   // The drain's cordon was removed after the node was last observed.
   if (isInOwnDrain(track.state)) noteCordons(live, cordoned);
-  const ours = ownCordons(stateFolderOf(journal), plan.clusterId);
+  const ours = ownCordons(getJournalStateFolder(journal), plan.clusterId);
   live.alsoLeft = [...otherCordons(track.state, cordoned, ours), ...manifests];
   const endedAt = track.endedAt ?? begunAt;
-  const report = reportOf({
+  const report = buildRunReport({
     state: track.state,
     journal,
     startedAt: begunAt,

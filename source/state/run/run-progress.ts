@@ -2,10 +2,10 @@ import { hasRebooted } from '../../domain/run/health.ts';
 import { advance, begin } from '../../domain/run/machine.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
-import { trialEndOf } from '../../domain/run/trial.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getTrialDeadline } from '../../domain/run/trial.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { NodeState, Observation, RunPlan, RunState } from '../../domain/run/types.ts';
-import { sinceOf } from '../../domain/run/while-away.ts';
+import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './hands.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
 import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from './run-view.ts';
@@ -23,7 +23,7 @@ export interface ProgressTrack {
   readonly endedAt: number | null;
 }
 
-function trackOf(plan: RunPlan): ProgressTrack {
+function createTracker(plan: RunPlan): ProgressTrack {
   return {
     state: begin(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
@@ -59,7 +59,7 @@ function appliedAt(track: ProgressTrack, { at, event }: JournalEntry, { step }: 
 export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): ProgressTrack {
   return entries.reduce(
     (track, entry) => trackAfter(track, entry, advance(track.state, entry.event).state),
-    trackOf(plan),
+    createTracker(plan),
   );
 }
 
@@ -72,7 +72,7 @@ export function withObservation(
 ): Sightings | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
-  const { before } = turnOf(state)?.own ?? {};
+  const { before } = getCurrentStep(state)?.own ?? {};
   const isBooted = before ? hasRebooted(before, now) === true : false;
   const isRunning = isBooted && now.stage === 'running';
   return {
@@ -101,7 +101,7 @@ function turnAfter(
 }
 
 function begun(state: RunState): Sightings | null {
-  const address = turnOf(state)?.node.address;
+  const address = getCurrentStep(state)?.node.address;
   if (address === undefined) return null;
   return { address, answeredAt: null, downAt: null, bootedAt: null, runningAt: null, verifiedAt: null };
 }
@@ -142,7 +142,7 @@ export interface Live {
   trouble: string | null;
 }
 
-export function liveOf(
+export function createLiveRun(
   journal: string,
   { plan, begunAt, entries }: Pick<RunRecord, 'plan' | 'begunAt' | 'entries'>,
 ): Live {
@@ -161,7 +161,7 @@ export function liveOf(
   };
 }
 
-export function progressOf(live: Live, step: FollowedStep | null, trouble: string | null): RunProgress {
+export function toRunProgress(live: Live, step: FollowedStep | null, trouble: string | null): RunProgress {
   const { journal, begunAt, track, activity, checks, meanwhile, report, ended, alsoLeft } = live;
   return {
     state: track.state,
@@ -170,7 +170,7 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
     turns: track.turns,
     step,
     sightings: track.sightings,
-    trialEndsAt: trialEndOf(track.state, track.appliedAt),
+    trialEndsAt: getTrialDeadline(track.state, track.appliedAt),
     activity,
     checks,
     // Once a resumed run has continued to its end, its final summary supersedes these lines.
@@ -192,9 +192,9 @@ export function updateResumeSummary(live: Live, isRunning: (ticket: number) => b
   const { step, phase } = state;
   const isOpen = (phase === 'working' || phase === 'failed') && step !== null;
   const isKnown = !isOpen || step.end !== null || isRunning(step.ticket);
-  const isObserved = !isOpen || (turnOf(state)?.own.seen ?? null) !== null;
+  const isObserved = !isOpen || (getCurrentStep(state)?.own.seen ?? null) !== null;
   if (!isKnown || !isObserved) return;
-  live.meanwhile = sinceOf(before, state);
+  live.meanwhile = describeChangesWhileAway(before, state);
   live.hadEnded = phase === 'ended';
   live.before = null;
 }

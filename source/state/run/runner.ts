@@ -1,8 +1,8 @@
-import { leftRunningOf } from '../../domain/run/left-running.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { describeRunLeftovers } from '../../domain/run/left-running.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { Choice, RunEvent, RunPlan } from '../../domain/run/types.ts';
 import type { Audit } from '../audit.ts';
-import { beginRun, type Held, type RunPlace, refusalOf, resumeOrWatchRun, runViewOf } from './current-run.ts';
+import { beginRun, findNewRunBlocker, type Held, type RunPlace, resumeOrWatchRun, toRunView } from './current-run.ts';
 import { unfinishedRun } from './find-run.ts';
 import type { EffectHandlers } from './hands.ts';
 import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
@@ -85,7 +85,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
   const limits = { ...runLimits, ...options.limits };
   const tools: RunTools = { ...options, steps: options.steps ?? realSteps, limits };
   let held: Held = { kind: 'looking' };
-  const publisher = createPublisher(() => runViewOf(held), limits.publish);
+  const publisher = createPublisher(() => toRunView(held), limits.publish);
   const support = new AbortController();
   const hold = (next: Held): void => {
     held = next;
@@ -98,7 +98,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
   /** Dispatches an event for the current node. Returns false if there is no such node. */
   function dispatchForNode(event: (address: string) => RunEvent): boolean {
     const session = ours();
-    const address = session ? turnOf(session.state())?.node.address : undefined;
+    const address = session ? getCurrentStep(session.state())?.node.address : undefined;
     return session !== null && address !== undefined && session.say(event(address));
   }
 
@@ -109,7 +109,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
       if (held.kind !== 'ours' && held.kind !== 'theirs') resumeOrWatchRun(place, clusterId);
     },
     begin(plan) {
-      const blocker = isReadOnly ? 'read only: nothing is changed' : refusalOf(held);
+      const blocker = isReadOnly ? 'read only: nothing is changed' : findNewRunBlocker(held);
       if (blocker !== null) return blocker;
       const before = held;
       const problem = beginRun(place, plan);
@@ -131,17 +131,17 @@ export function createRunner(options: RunnerOptions): RunDriver {
     resume: () => void ours()?.say({ type: 'continued' }),
     async collectSupport() {
       const state = ours()?.state();
-      const node = state && (turnOf(state)?.node ?? state.plan.nodes.at(-1));
+      const node = state && (getCurrentStep(state)?.node ?? state.plan.nodes.at(-1));
       return node ? options.handlers.collectSupport(node, support.signal) : 'No run yet.';
     },
     dismiss() {
-      if ((held.kind !== 'ours' && held.kind !== 'theirs') || refusalOf(held) !== null) return;
+      if ((held.kind !== 'ours' && held.kind !== 'theirs') || findNewRunBlocker(held) !== null) return;
       letGo(held);
       hold({ kind: 'none' });
     },
     leftRunning() {
       const state = ours()?.state();
-      return state ? leftRunningOf(state) : [];
+      return state ? describeRunLeftovers(state) : [];
     },
     unfinished: (clusterName, clusterId) => unfinishedRun(stateFolder, clusterName, clusterId),
     nudge: (address) => ours()?.nudge(address),

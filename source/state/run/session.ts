@@ -1,7 +1,7 @@
 import { getAutoConfirmation } from '../../domain/run/choices.ts';
 import { begin } from '../../domain/run/machine.ts';
-import { trialEndOf } from '../../domain/run/trial.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getTrialDeadline } from '../../domain/run/trial.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { Advance, RunEvent, RunPlan, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
@@ -12,10 +12,10 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { reportRun } from './report-files.ts';
 import {
   createActivityReporter,
+  createLiveRun,
   type Live,
-  liveOf,
   type ProgressTrack,
-  progressOf,
+  toRunProgress,
   trackAfter,
   updateResumeSummary,
   withObservation,
@@ -35,8 +35,8 @@ function createTrialClock(
   let running: number | null = null;
   return ({ state, appliedAt }) => {
     const [end, address, ticket] = [
-      trialEndOf(state, appliedAt),
-      turnOf(state)?.node.address,
+      getTrialDeadline(state, appliedAt),
+      getCurrentStep(state)?.node.address,
       state.step?.ticket ?? null,
     ];
     // A new step cancels the timer. If that step never starts, the trial continues and needs a new timer.
@@ -90,7 +90,7 @@ export function resumeSession(options: SessionOptions, entries: readonly Journal
   const { session, live, stepHandler, dispatcher } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
-  const node = turnOf(state)?.node;
+  const node = getCurrentStep(state)?.node;
   // Only an ended step is shown here. An effect attaches to a step that may still be running.
   if (state.step && state.step.end !== null && node) {
     stepHandler.show({ step: state.step, node, startedAt: stepAt });
@@ -109,7 +109,7 @@ interface OpenSession {
 
 function createSession(options: SessionOptions, entries: readonly JournalEntry[]): OpenSession {
   const { tools, journal, plan, onAdvance, onChange } = options;
-  const live = liveOf(journal.path, { plan, begunAt: options.begunAt, entries });
+  const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
   const state = (): RunState => live.track.state;
   let isPresent = false;
   const tasks = createRunTasks();
@@ -181,7 +181,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
 
   const session: Session = {
     state,
-    progress: () => progressOf(live, stepHandler.followed(), dispatcher.trouble()),
+    progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.trouble()),
     say(event) {
       if (event.type === 'confirmed' && effects.endOldQuestion()) return false;
       isPresent ||= event.type === 'confirmed';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { outcomes } from '../../domain/history.ts';
 import { summaryOfChange } from '../../domain/run/change-summary.ts';
-import { installedOf, isLostInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
+import { inferInstalled, isLostInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunEvent, RunNode, RunPlan, Step, StepEnd } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
@@ -13,9 +13,9 @@ import type { FollowedStep } from './run-view.ts';
 
 interface StepNotes {
   /** @throws AppError if the entry cannot be logged, in which case the step must not run */
-  readonly before: (of: StepOf, outcome: string) => void;
+  readonly before: (of: StepTarget, outcome: string) => void;
   /** Never throws, because the outcome has happened anyway and the journal records it too. */
-  readonly after: (of: StepOf, outcome: string) => void;
+  readonly after: (of: StepTarget, outcome: string) => void;
 }
 
 const describeStepEnd = (end: StepEnd): string =>
@@ -41,7 +41,7 @@ function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNote
 }
 
 /** Pairs a step of the run with the node that it acts on. */
-export interface StepOf {
+export interface StepTarget {
   readonly step: Step;
   readonly node: RunNode;
   /** This is when the step started, in ms, or null if it is about to start. */
@@ -53,15 +53,15 @@ export interface StepOf {
 /** Controls the single talosctl process that changes a node. */
 export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
-  readonly start: (of: StepOf, signal: AbortSignal) => Promise<void>;
+  readonly start: (of: StepTarget, signal: AbortSignal) => Promise<void>;
   /** Records that the step must not start after all. */
-  readonly refuse: (of: StepOf, reason: string, isDrainFailed?: boolean) => Promise<void>;
+  readonly refuse: (of: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
   /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
-  readonly attach: (of: StepOf, signal: AbortSignal) => Promise<void>;
+  readonly attach: (of: StepTarget, signal: AbortSignal) => Promise<void>;
   /** Only shows the output of a step that is already known to have ended. */
-  readonly show: (of: StepOf) => void;
+  readonly show: (of: StepTarget) => void;
   /** Stops talosctl at the user's request. Returns an error message, or null on success. */
-  readonly end: (of: StepOf) => Promise<string | null>;
+  readonly end: (of: StepTarget) => Promise<string | null>;
   readonly followed: () => FollowedStep | null;
   /** Returns true if the talosctl of this ticket was found to be running. */
   readonly isRunning: (ticket: number) => boolean;
@@ -86,7 +86,7 @@ const lateExitThresholdMs = 2000;
 /** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
 function createSequenceReporter(answer: StepHandlerOptions['answer']) {
   let told: number | null = null;
-  return ({ step: { ticket }, node: { address } }: StepOf, { isSequenceDone }: ReportedProgress): void => {
+  return ({ step: { ticket }, node: { address } }: StepTarget, { isSequenceDone }: ReportedProgress): void => {
     if (!isSequenceDone || told === ticket) return;
     told = ticket;
     answer({ type: 'sequence done', address, ticket });
@@ -101,7 +101,7 @@ function createFollower(
   const { steps, now } = tools;
   let following: Following | null = null;
   return {
-    follow(of: StepOf, onExit: (state: StepState, told: ReportedProgress) => void): void {
+    follow(of: StepTarget, onExit: (state: StepState, told: ReportedProgress) => void): void {
       following?.stop();
       const { step, node } = of;
       following = followOutput({
@@ -133,14 +133,14 @@ function explainStartFailure(error: unknown, journal: string): string {
 }
 
 /** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
-function agoOf({ steps, now }: RunTools, folder: string): { readonly ago?: number } {
+function getTimeSinceExit({ steps, now }: RunTools, folder: string): { readonly ago?: number } {
   const endedAt = steps.endOfStep(folder);
   const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
   return ago > lateExitThresholdMs ? { ago } : {};
 }
 
 /** @throws Error if the configuration to be sent is not available */
-async function begin({ stepCommandOf, steps, handlers }: RunTools, of: StepOf, folder: string): Promise<StepState> {
+async function begin({ stepCommandOf, steps, handlers }: RunTools, of: StepTarget, folder: string): Promise<StepState> {
   const command = stepCommandOf(of.step.command);
   if (!command.hasInput) return steps.startStep(folder, command);
   const text = handlers.configurationFor(of.node);
@@ -162,10 +162,10 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   const output = createFollower(options, reportSequence);
   let isClosed = false;
 
-  const folderOf = ({ step }: StepOf): string => stepFolder(journal, step.ticket);
+  const getFolder = ({ step }: StepTarget): string => stepFolder(journal, step.ticket);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
-  async function notStarted(of: StepOf, cause: string, isDrainFailed = false): Promise<void> {
+  async function notStarted(of: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
     const left = of.undo ? await of.undo() : null;
     if (of.undo && isClosed) return;
     const reason = left === null ? cause : `${cause}; ${left}`;
@@ -174,7 +174,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
-  function ended(of: StepOf, end: StepEnd, told: ReportedProgress): void {
+  function ended(of: StepTarget, end: StepEnd, told: ReportedProgress): void {
     reportSequence(of, told);
     notes.after(of, describeStepEnd(end));
     const { ticket, action, command } = of.step;
@@ -186,15 +186,15 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       address: of.node.address,
       ticket,
       end,
-      installed: installedOf(told, action, end),
+      installed: inferInstalled(told, action, end),
       ...(isLost && { isLostInDrain: true }),
       ...(errors.length > 0 && { errors }),
-      ...agoOf(tools, folderOf(of)),
+      ...getTimeSinceExit(tools, getFolder(of)),
     });
   }
 
   /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
-  function followToEnd(of: StepOf, isStarted: boolean): void {
+  function followToEnd(of: StepTarget, isStarted: boolean): void {
     output.follow(of, (state, told) => {
       if (state.kind === 'ended') ended(of, state.end, told);
       else if (state.kind === 'not started' && !isStarted) void notStarted(of, explainErrorMessage(state.reason));
@@ -203,7 +203,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   }
 
   /** `isNew` is true if this process has just handed the step to its supervisor. */
-  function takeUp(of: StepOf, state: StepState, isNew: boolean): void {
+  function takeUp(of: StepTarget, state: StepState, isNew: boolean): void {
     if (isClosed) return;
     const { ticket, isStarted } = of.step;
     if (state.kind === 'not started' && !isStarted) {
@@ -217,10 +217,10 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   }
 
   /** Retries until the step's state can be read. */
-  async function settle(of: StepOf, signal: AbortSignal): Promise<void> {
+  async function settle(of: StepTarget, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        takeUp(of, steps.settleStep(folderOf(of)), false);
+        takeUp(of, steps.settleStep(getFolder(of)), false);
         return options.onFailure(null);
       } catch (error) {
         options.onFailure(`cannot read the state of talosctl: ${explainError(error)}`);
@@ -234,7 +234,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       let state: StepState;
       try {
         notes.before(of, outcomes.begun);
-        state = await begin(tools, of, folderOf(of));
+        state = await begin(tools, of, getFolder(of));
       } catch (error) {
         // If the step's folder exists, some process has already handed the step to a supervisor.
         const isHandedOver = (error as NodeJS.ErrnoException).code === 'EEXIST';
@@ -249,7 +249,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     async end(of) {
       try {
         notes.before(of, 'to be ended, as chosen');
-        const state = await steps.endStep(folderOf(of));
+        const state = await steps.endStep(getFolder(of));
         const isLeft = state.kind === 'running' || state.kind === 'waiting';
         return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
       } catch (error) {

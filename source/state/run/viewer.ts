@@ -1,10 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { type Following, followOutput, stepFolder } from './followed-step.ts';
 import { readJournal } from './journal.ts';
 import { reportFiles } from './report-files.ts';
-import { type Live, liveOf, type ProgressTrack, progressOf } from './run-progress.ts';
+import { createLiveRun, type Live, type ProgressTrack, toRunProgress } from './run-progress.ts';
 import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 
@@ -27,7 +27,7 @@ export interface Viewer {
   readonly close: () => void;
 }
 
-function sizeOf(file: string): number | null {
+function getFileSize(file: string): number | null {
   try {
     return statSync(file).size;
   } catch {
@@ -53,7 +53,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   /** Only a started step is followed, because its folder may not exist before that. */
   function follow({ state, stepAt }: ProgressTrack): void {
     const { step } = state;
-    const address = turnOf(state)?.node.address;
+    const address = getCurrentStep(state)?.node.address;
     if (!step?.isStarted || address === undefined || following?.ticket === step.ticket) return;
     following?.output.stop();
     const output = followOutput({
@@ -70,11 +70,11 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   }
 
   function readAgain(): void {
-    const current = sizeOf(journal);
+    const current = getFileSize(journal);
     if (current === size) return;
     try {
       const record = readJournal(journal);
-      if (record) live = liveOf(journal, record);
+      if (record) live = createLiveRun(journal, record);
       size = current;
     } catch {
       // If the journal was moved or is damaged, the last state that was read stays on screen.
@@ -106,7 +106,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   const timer = setInterval(poll, limits.view);
   readAgain();
   return {
-    progress: () => live && progressOf(live, following?.output.step() ?? null, null),
+    progress: () => live && toRunProgress(live, following?.output.step() ?? null, null),
     close,
   };
 }

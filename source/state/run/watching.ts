@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { Observation, RunState } from '../../domain/run/types.ts';
-import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isAtWork } from './effect-context.ts';
 
 /** Watches the node of the current step. */
 interface Watching {
   /** Observes the node at once and then periodically. An observation in progress is discarded as outdated. */
-  readonly begin: (effect: Of<'watch'>, before: RunState) => void;
+  readonly begin: (effect: EffectOfType<'watch'>, before: RunState) => void;
   /** Observes the node at once, unless an observation is already in progress. */
   readonly nudge: () => void;
 }
@@ -20,9 +20,9 @@ export function createWatching(context: EffectContext): Watching {
   let wake = (): void => undefined;
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
-  function observed(observation: Observation, { address, ticket }: Of<'watch'>): void {
+  function observed(observation: Observation, { address, ticket }: EffectOfType<'watch'>): void {
     context.onObservation(observation);
-    const previous = turnOf(state())?.own.seen ?? null;
+    const previous = getCurrentStep(state())?.own.seen ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
     answer({ type: 'observed', address, ticket, observation });
     newsAt = now();
@@ -59,7 +59,7 @@ export function createWatching(context: EffectContext): Watching {
       const isAgain = waited.ticket === ticket && before.phase === 'working';
       if (!isAgain) waited = { ticket, since: now() };
       newsAt = now();
-      const node = nodeOf(state(), address);
+      const node = getCurrentRunNode(state(), address);
       const isWanted = (run: RunState): boolean => isAtWork(run, ticket);
       tasks.begin('watch', isWanted, async (signal) => {
         while (!signal.aborted) {

@@ -130,7 +130,7 @@ async function mayHoldFiles(file: string, hasFailed: boolean): Promise<boolean> 
 }
 
 /** For a silent node, talosctl 1.14 repeats one reason with ever more text, so only the shortest is used. */
-function reasonsOf(problems: readonly SupportProblem[]): readonly string[] {
+function listDistinctReasons(problems: readonly SupportProblem[]): readonly string[] {
   const all = [...new Set(problems.map(({ message }) => essence(message)))];
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
 }
@@ -149,7 +149,7 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
   );
   const bytes = await secured(file);
   const reported = values.get(address);
-  const lacking = reasonsOf(reported?.problems ?? []).join('; ');
+  const lacking = listDistinctReasons(reported?.problems ?? []).join('; ');
   const problem = errors.get(address)?.message ?? (lacking || 'talosctl wrote no file');
   const entries = bytes > 0 ? await zipEntries(file) : null;
   const isBundle =

@@ -26,7 +26,7 @@ async function bytesAt(file: FileHandle, position: number, length: number): Prom
 }
 
 /** Returns null if the data is not a valid central directory. */
-function entriesOf(directory: Buffer, count: number): readonly ZipEntry[] | null {
+function parseCentralDirectory(directory: Buffer, count: number): readonly ZipEntry[] | null {
   const entries: ZipEntry[] = [];
   let at = 0;
   for (let index = 0; index < count; index += 1) {
@@ -52,7 +52,7 @@ async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
     const length = tail.readUInt32LE(at + 12);
     const offset = tail.readUInt32LE(at + 16);
     if (isElsewhere(count, offset) || length > maxDirectoryBytes || offset + length > size) return null;
-    return entriesOf(await bytesAt(file, offset, length), count);
+    return parseCentralDirectory(await bytesAt(file, offset, length), count);
   }
   return null;
 }

@@ -23,7 +23,7 @@ export interface NodeFileReader {
 /** In kernel files such as /proc/PID/cmdline, each word ends with a NUL. */
 const isOfKernel = (path: string): boolean => path.startsWith('/proc/');
 
-async function* linesOf(bytes: Buffer, path: string, cut: string | null): AsyncGenerator<string> {
+async function* decodeLines(bytes: Buffer, path: string, cut: string | null): AsyncGenerator<string> {
   const text = new TextDecoder().decode(bytes);
   const lines = (isOfKernel(path) ? text.replaceAll('\0', '\n') : text).split('\n');
   if (lines.at(-1) === '') lines.pop();
@@ -31,7 +31,7 @@ async function* linesOf(bytes: Buffer, path: string, cut: string | null): AsyncG
   if (cut !== null) yield `… ${cut}: talosctl read prints all of it`;
 }
 
-function problemOf({ bytes, cut, end }: TakenFile, path: string): string | null {
+function findFileProblem({ bytes, cut, end }: TakenFile, path: string): string | null {
   const { failure, exitCode, stderr } = end;
   if (cut === null && (failure !== null || exitCode !== 0)) {
     const { kind, message } = failure ?? classify(stderr);
@@ -54,8 +54,8 @@ export function createNodeFileReader(follow: Channel['follow']): NodeFileReader 
       const { signal } = current;
       const taken = await takeFile(follow, address, path, signal);
       if (signal.aborted) return null;
-      const problem = problemOf(taken, path);
-      return problem === null ? { lines: linesOf(taken.bytes, path, taken.cut) } : { problem };
+      const problem = findFileProblem(taken, path);
+      return problem === null ? { lines: decodeLines(taken.bytes, path, taken.cut) } : { problem };
     },
     stop: () => current.abort(),
   };

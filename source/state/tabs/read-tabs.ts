@@ -1,11 +1,11 @@
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { minorOf } from '../../domain/minors.ts';
+import { getMinorVersion } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { needsOneNode } from '../../talosctl/commands.ts';
-import { commandOf, limitsOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import { getPart, getPartCommand, getPartTimeout, type WantedPart } from '../../talosctl/tabs/parts.ts';
 import { inGroups, maxNodesPerCall } from '../batches.ts';
 import type { Channel } from '../channel.ts';
 import { findUnsupportedError, noReadings, type PartResult, partKey, type TabsState, withPart } from './tab-store.ts';
@@ -32,8 +32,10 @@ const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null 
 const isOneText = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
 
 /** A `get` reads no node if its first node lacks the resource, so each Talos minor gets its own call. */
-function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
-  const minors = Map.groupBy(nodes, ({ facts }) => minorOf(lastValue(facts.version)?.talosVersion ?? '')).values();
+function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
+  const minors = Map.groupBy(nodes, ({ facts }) =>
+    getMinorVersion(lastValue(facts.version)?.talosVersion ?? ''),
+  ).values();
   return [...minors].flatMap((group) =>
     inGroups(
       group.map(({ address }) => address),
@@ -42,8 +44,8 @@ function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonl
   );
 }
 
-function sizeOf(part: WantedPart, nodes: number): number {
-  const command = commandOf(part);
+function getBatchSize(part: WantedPart, nodes: number): number {
+  const command = getPartCommand(part);
   if (needsOneNode(command) || isOneText(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
   return Math.min(nodesPerGet.max, Math.max(nodesPerGet.min, Math.ceil(nodes / callsPerPart)));
@@ -84,7 +86,7 @@ export async function readTabs(
   async function readGroup(group: readonly string[], part: WantedPart): Promise<Late> {
     const reading = await readFromNodes(group, (targets, via) => client.readPart(part, targets, via), {
       signal,
-      ...limitsOf(part.part),
+      ...getPartTimeout(part.part),
     });
     for (const address of group) {
       const value = reading.values.get(address);
@@ -100,11 +102,11 @@ export async function readTabs(
     const targets = nodes.filter((node) => {
       const { contact } = node;
       const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
-      const error = silent ?? findUnsupportedError(node, partOf(part.part));
+      const error = silent ?? findUnsupportedError(node, getPart(part.part));
       if (error !== null) take(node.address, part, { problem: error });
       return error === null;
     });
-    let groups = groupsOf(targets, sizeOf(part, targets.length));
+    let groups = groupByTalosMinor(targets, getBatchSize(part, targets.length));
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
       // If several groups get no response at all, the cause is not a single hanging node.

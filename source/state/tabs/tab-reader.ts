@@ -7,7 +7,7 @@ import { classify } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 import type { EachPart, StreamPart } from '../../talosctl/tabs/part.ts';
-import { limitsOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import { getPart, getPartTimeout, type WantedPart } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
@@ -41,16 +41,16 @@ interface EachOptions {
 const isForAll = ({ kind, answered }: NodeFailure): boolean => kind === 'permission' || !answered;
 
 /** Returns null if the part has no value yet. */
-function lastOf(name: string, { readings }: TabsState): unknown {
+function getLastPartValue(name: string, { readings }: TabsState): unknown {
   const loaded = readings[JSON.stringify([name])]?.loaded;
   return loaded ? lastValue(loaded) : null;
 }
 
 /** Reads the missing details of another part's items, a few at a time. */
 async function readEach(name: string, part: EachPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
-  const items = lastOf(part.of, state());
+  const items = getLastPartValue(part.of, state());
   if (items === null) return;
-  const begun = part.begin(lastOf(name, state()) ?? part.initial, items);
+  const begun = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
   let { value } = begun;
   take({ value });
   for (let at = 0; at < begun.missing.length; at += itemBatchSize) {
@@ -77,7 +77,7 @@ interface StreamOptions {
 }
 
 /** Returns null if the stream ended normally. */
-const failureOf = ({ failure, exitCode, stderr }: StreamEnd): Failure | null =>
+const getStreamFailure = ({ failure, exitCode, stderr }: StreamEnd): Failure | null =>
   failure ?? (exitCode === 0 ? null : classify(stderr));
 
 /** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
@@ -97,7 +97,7 @@ async function followPart(
       },
     });
     if (signal.aborted) return;
-    const error = failureOf(end);
+    const error = getStreamFailure(end);
     // A stream that ended normally was complete, even if empty.
     take(error === null ? { value } : { problem: error });
     await pause(againMs, signal);
@@ -159,14 +159,14 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** If the node's Talos does not support the part, this stores an error for the tab to show. */
   function isKnown(address: string, wanted: WantedPart): boolean {
-    const error = findUnsupportedError(cluster.getState().nodes.byId[address], partOf(wanted.part));
+    const error = findUnsupportedError(cluster.getState().nodes.byId[address], getPart(wanted.part));
     if (error !== null) take(address, wanted, { problem: error });
     return error === null;
   }
 
   /** Returns the node's response, or null if the read was cancelled. */
   async function request(address: string, part: WantedPart, signal: AbortSignal) {
-    const options = { signal, ...limitsOf(part.part) };
+    const options = { signal, ...getPartTimeout(part.part) };
     const read = () => channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
     const reading = await limit(() => (signal.aborted ? null : read()));
     if (reading === null || signal.aborted) return null;
@@ -184,7 +184,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** Reads the details of another part's items, after that part. */
   async function readItems(address: string, wanted: WantedPart, signal: AbortSignal): Promise<void> {
-    const part = partOf(wanted.part);
+    const part = getPart(wanted.part);
     if (part.kind !== 'each') return;
     await readEach(wanted.part, part, {
       state: store.getState,
@@ -195,7 +195,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** Reads every part once. Returns true if the node responds. */
   async function readAll({ address, parts }: WantedTab, isAgain: boolean, signal: AbortSignal) {
-    const read = parts.filter((one) => partOf(one.part).kind === 'read' && isKnown(address, one));
+    const read = parts.filter((one) => getPart(one.part).kind === 'read' && isKnown(address, one));
     const due = isAgain ? read : dueParts(read, store.getState(), now());
     const result = await Promise.all(due.map((part) => readOne(address, part, signal)));
     if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));
@@ -205,7 +205,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   /** With `isRefresh`, the first round also reads the parts whose values are still fresh. */
   async function poll(wanted: WantedTab, isAgain: boolean, signal: AbortSignal): Promise<void> {
     const { parts, everyMs } = wanted;
-    if (!parts.some(({ part }) => partOf(part).kind === 'read')) return;
+    if (!parts.some(({ part }) => getPart(part).kind === 'read')) return;
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const isAnswering = await readAll(wanted, isAgain && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
@@ -214,7 +214,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   function follow(address: string, wanted: WantedPart, signal: AbortSignal): void {
-    const part = partOf(wanted.part);
+    const part = getPart(wanted.part);
     if (part.kind !== 'stream' || !isKnown(address, wanted)) return;
     const { words } = wanted;
     const report = (result: PartResult): void => {

@@ -5,7 +5,7 @@ import { type Loaded, lastValue, loading, withError, withValue } from '../../dom
 import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { Versions } from '../../talosctl/tabs/part.ts';
-import { type PartName, type PartValue, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import { getPart, type PartName, type PartValue, type WantedPart } from '../../talosctl/tabs/parts.ts';
 
 /** Holds what has been read for one part of the open node. */
 export interface PartReading<T> {
@@ -35,7 +35,7 @@ export function partKey({ part, words }: WantedPart): string {
 
 const unread: PartReading<never> = { loaded: loading, at: null, previous: null };
 
-export function readingOf<K extends PartName>(
+export function getPartReading<K extends PartName>(
   { readings }: Pick<TabsState, 'readings'>,
   part: K,
   words: readonly string[] = [],
@@ -92,7 +92,7 @@ export function findUnsupportedError(node: NodeRecord | undefined, { since, befo
 /** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */
 export function dueParts(wanted: readonly WantedPart[], { readings }: TabsState, now: number): readonly WantedPart[] {
   return wanted.filter((one) => {
-    const part = partOf(one.part);
+    const part = getPart(one.part);
     const reading = readings[partKey(one)];
     if (part.kind !== 'read' || part.holdsMs === undefined || reading?.loaded.status !== 'ok') return true;
     return reading.at === null || Math.abs(now - reading.at) >= part.holdsMs;

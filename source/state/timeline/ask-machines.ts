@@ -1,10 +1,10 @@
 import pLimit from 'p-limit';
-import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, lastValue } from '../../domain/loaded.ts';
 import { isContainer, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { type Allowed, findPermissionBlocker } from '../../domain/roles.ts';
 import { parseDmesg } from '../../domain/timeline/boots.ts';
-import { notesByMachine, notesOf, type TimelineNote } from '../../domain/timeline/notes.ts';
-import { bootNoteOf } from '../../domain/timeline/observe.ts';
+import { filterNotesByKind, notesByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
+import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
 import {
   changedServices,
   logNote,
@@ -19,7 +19,7 @@ import { listed } from '../../domain/words.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { keptLog, noKeptLog } from '../logs/kept-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { noReadings, readingOf } from '../tabs/tab-store.ts';
+import { getPartReading, noReadings } from '../tabs/tab-store.ts';
 import type { Notebook } from './notebook.ts';
 import { mayKeepBoots, type readBoots } from './read-boots.ts';
 
@@ -69,8 +69,8 @@ async function read<K extends PartName>(
   const nodes = targets.map(({ node }) => node);
   const states = await readTabs(nodes, [{ part, words }], round);
   return (round.signal.aborted ? [] : targets).map((one) => {
-    const { loaded } = readingOf(states.get(one.node.address) ?? noReadings, part, words);
-    return { one, value: lastValue(loaded), error: errorOf(loaded) };
+    const { loaded } = getPartReading(states.get(one.node.address) ?? noReadings, part, words);
+    return { one, value: lastValue(loaded), error: getLoadError(loaded) };
   });
 }
 
@@ -139,7 +139,7 @@ async function readServices(targets: readonly MachineHistoryContext[], round: Ro
   }
 }
 
-function missingLinesOf(problems: Round['problems'], nodes: readonly NodeRecord[]): readonly string[] {
+function describeReadProblems(problems: Round['problems'], nodes: readonly NodeRecord[]): readonly string[] {
   const all = Object.values(problems).flatMap((some) =>
     nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
   );
@@ -160,25 +160,25 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     dmesg: new Map<string, string>(),
     config: new Map<string, string>(),
   };
-  const roundOf = (signal: AbortSignal): Round => ({ ...options, book, since, problems, signal });
+  const createRound = (signal: AbortSignal): Round => ({ ...options, book, since, problems, signal });
   const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
   function askable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
     const { of } = notesByMachine(book.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
-      const boot = bootNoteOf(node, notes, now());
+      const boot = getCurrentBootNote(node, notes, now());
       return boot === null ? [] : [{ node, boot, notes, now: now() }];
     });
   }
 
   const hasRebooted = ({ boot, notes }: MachineHistoryContext): boolean =>
-    notesOf(notes, 'boot').some(({ marker }) => marker !== boot.marker);
+    filterNotesByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
 
   const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
     askable(nodes).filter((one) => {
       const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
-      const isRead = notesOf(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
+      const isRead = filterNotesByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
       const isWanted = !isContainer(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
       return (
         isWanted &&
@@ -192,7 +192,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
   async function readLog(one: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
     const { address } = one.node;
     if (signal.aborted) return;
-    const before = notesOf(one.notes, 'log').at(-1)?.at;
+    const before = filterNotesByKind(one.notes, 'log').at(-1)?.at;
     const wanted = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
     const result = isMissing ? noKeptLog : await options.readBoots(address, wanted);
     if (signal.aborted) return;
@@ -207,7 +207,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     await noteKills(
       one,
       result.boots.flatMap(({ memoryKills }) => memoryKills),
-      roundOf(signal),
+      createRound(signal),
     );
   }
 
@@ -215,7 +215,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     isLogDue: (nodes) => dueLogs(nodes).length > 0,
     async readLogs(nodes, signal, bootedSince = -Infinity) {
       const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
-      const missing = await withoutKeptLog(due, roundOf(signal));
+      const missing = await withoutKeptLog(due, createRound(signal));
       await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
     },
     async readRecent(nodes, only, allowed, signal) {
@@ -225,10 +225,10 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
       const logged = targets.filter(
         (one) => !isContainer(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
       );
-      await readDmesg(logged.slice(0, smallCluster), roundOf(signal));
-      await readConfigurations(targets, allowed, roundOf(signal));
-      await readServices(targets, roundOf(signal));
+      await readDmesg(logged.slice(0, smallCluster), createRound(signal));
+      await readConfigurations(targets, allowed, createRound(signal));
+      await readServices(targets, createRound(signal));
     },
-    missing: (nodes) => missingLinesOf(problems, nodes),
+    missing: (nodes) => describeReadProblems(problems, nodes),
   };
 }

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { hash } from '../../domain/hash.ts';
-import { lastMomentOf, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { getNoteEndTime, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeText } from '../../run-step/durable.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -71,7 +71,7 @@ export const timelineFolder = (
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
   let room = maxFileBytes;
   const lines = notes
-    .toSorted((a, b) => lastMomentOf(b) - lastMomentOf(a))
+    .toSorted((a, b) => getNoteEndTime(b) - getNoteEndTime(a))
     .map((note) => `${JSON.stringify(note)}\n`)
     .filter((line) => {
       room -= Buffer.byteLength(line);

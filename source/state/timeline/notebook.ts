@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { lastMomentOf, noteKey, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { getNoteEndTime, noteKey, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
@@ -54,7 +54,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
     save() {
       if (isSaved) return null;
       for (const [key, note] of own) {
-        if (!stateNoteKinds.includes(note.kind) && now() - lastMomentOf(note) > timelineMs) own.delete(key);
+        if (!stateNoteKinds.includes(note.kind) && now() - getNoteEndTime(note) > timelineMs) own.delete(key);
       }
       try {
         writeNotes(folder, name, [...own.values()]);

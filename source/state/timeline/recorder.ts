@@ -7,7 +7,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { hasBooted } from '../../domain/node.ts';
 import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
-import { notesOf, withoutPartialWatches } from '../../domain/timeline/notes.ts';
+import { filterNotesByKind, withoutPartialWatches } from '../../domain/timeline/notes.ts';
 import { buildBaselineNotes, type ClusterMoment, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectHealthByKey } from '../changes/tell-changes.ts';
@@ -78,7 +78,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
   const book = openNotebook(options.folder, now);
   const known = () => withoutPartialWatches(book.all(), only);
-  const ends = notesOf(known(), 'watch').map(({ until }) => Math.min(until, now()));
+  const ends = filterNotesByKind(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastObservedAt = ends.length === 0 ? null : Math.max(...ends);
   const asker = createAsker(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */

@@ -1,7 +1,12 @@
-import { hostOf } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { ApiServer } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
-import { type ApiServerState, apiServerStateOf, type Readyz, reliabilityOf } from '../../domain/upgrade-k8s/serving.ts';
+import {
+  type ApiServerState,
+  assessApiServerReliability,
+  assessApiServerState,
+  type Readyz,
+} from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Feed } from '../feed.ts';
@@ -35,9 +40,9 @@ type Pods = readonly StaticPod[] | undefined;
 /** Reads static pods and checks whether API servers serve. It remembers which ones this computer can reach. */
 export interface ControlPlanes {
   /** Returns undefined if the pods cannot be read. */
-  readonly podsOf: (address: string, signal: AbortSignal) => Promise<Pods>;
+  readonly readPods: (address: string, signal: AbortSignal) => Promise<Pods>;
   /** `pods` are the same node's static pods, which decide the state if the server cannot be reached. */
-  readonly serverOf: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
+  readonly readServer: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
   /** Reads every control plane. Even with a fixed node list, etcd's member list reveals the others. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneNow[]>;
   /** Works like `readAll`, but returns only whether each API server is serving. */
@@ -76,7 +81,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
     const readyz = await requestReadyz(
       read.value,
-      { host: hostOf(address), port },
+      { host: toCanonicalHost(address), port },
       {
         signal,
         timeoutMs: readyzMs,
@@ -89,7 +94,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     return readyz;
   }
 
-  async function serverOf(address: string, pods: Pods, signal: AbortSignal): Promise<ApiServerState> {
+  async function readServer(address: string, pods: Pods, signal: AbortSignal): Promise<ApiServerState> {
     const known = ports.get(address);
     let port = known ?? (await readPort(address, signal));
     let readyz = await probe(address, port, signal);
@@ -98,7 +103,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
       port = await readPort(address, signal);
       if (port !== known) readyz = await probe(address, port, signal);
     }
-    return apiServerStateOf({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
+    return assessApiServerState({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
   }
 
   async function readAll(signal: AbortSignal): Promise<readonly ControlPlaneNow[]> {
@@ -115,21 +120,21 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
           name,
           address,
           pods,
-          server: address === null ? nowhere : await serverOf(address, pods, signal),
+          server: address === null ? nowhere : await readServer(address, pods, signal),
         };
       }),
     );
   }
 
   return {
-    podsOf: async (address, signal) => (await readPods([address], signal)).get(address),
-    serverOf,
+    readPods: async (address, signal) => (await readPods([address], signal)).get(address),
+    readServer,
     readAll,
     readServers: async (signal) =>
       (await readAll(signal)).map(({ name, address, pods, server }) => ({
         name,
         address,
-        ...reliabilityOf(server, pods, now()),
+        ...assessApiServerReliability(server, pods, now()),
       })),
   };
 }

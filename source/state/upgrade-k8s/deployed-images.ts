@@ -4,7 +4,7 @@ import { imagesOfTalos, olderImages } from '../../domain/upgrade-k8s/manifests.t
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { readingOf } from '../tabs/tab-store.ts';
+import { getPartReading } from '../tabs/tab-store.ts';
 
 interface Deployed {
   /** This holds the kube-proxy image that runs on each node, by address. */
@@ -24,12 +24,12 @@ export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptio
     readTabs(planes, [manifests], options),
   ]);
   const running = [...pods].flatMap(([address, read]) =>
-    (lastValue(readingOf(read, 'pods').loaded) ?? [])
+    (lastValue(getPartReading(read, 'pods').loaded) ?? [])
       .filter(({ isInPod, pid, id }) => isInPod && pid !== null && id.startsWith('kube-system/'))
       .map(({ id, image }) => ({ address, id, image })),
   );
   const specs = [...named.values()].flatMap((read) => {
-    const { loaded } = readingOf(read, manifests.part, manifests.words);
+    const { loaded } = getPartReading(read, manifests.part, manifests.words);
     return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
   });
   return {

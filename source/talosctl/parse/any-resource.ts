@@ -67,7 +67,7 @@ const definitionSpec = z.object({
 /** Only simple paths such as `{.status.ready}` and `{@}` are supported. */
 const plainPath = /^\{(?:@|\.([\w.]+))\}$/;
 
-function columnOf({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): PrintColumn {
+function toPrintColumn({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): PrintColumn {
   const match = plainPath.exec(jsonPath);
   return { title: name.toUpperCase(), path: match ? (match[1] ?? '') : null };
 }
@@ -85,7 +85,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
         aliases,
         namespace: defaultNamespace,
         isSensitive: sensitivity === 'sensitive' || isSensitiveName(name),
-        columns: printColumns.map(columnOf),
+        columns: printColumns.map(toPrintColumn),
       },
     ];
   });
@@ -93,7 +93,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
 /** Longer text is truncated. The limit is in characters, and far exceeds any machine configuration. */
 const maxResourceTextLength = 4_000_000;
 
-function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+function toRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }
 
@@ -111,9 +111,9 @@ export function readResourceText(printed: string): ResourceText {
     const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
     if (document.errors.length > 0) return { text, ...plain };
     // Aliases are not followed, because a few lines of them can expand to billions.
-    const whole = objectOf(document.toJS({ maxAliasCount: 0 }));
-    const { type: name, annotations } = objectOf(whole.metadata);
-    isRedacted = redactedBy in objectOf(annotations);
+    const whole = toRecord(document.toJS({ maxAliasCount: 0 }));
+    const { type: name, annotations } = toRecord(whole.metadata);
+    isRedacted = redactedBy in toRecord(annotations);
     type = typeof name === 'string' ? sanitizeLine(name).toLowerCase() : null;
     told = isConfiguration(type) ? unquoted(whole.spec) : whole.spec;
   } catch {
@@ -163,7 +163,7 @@ const isPlain = (value: unknown): boolean => typeof value !== 'object' || value 
 
 const isOneField = (value: unknown): boolean => isPlain(value) || (Array.isArray(value) && value.every(isPlain));
 
-const textOf = (value: unknown): string =>
+const formatFieldValue = (value: unknown): string =>
   sanitizeLine(String(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, maxFieldLength));
 
 function pathBelow(path: string, key: string, isList: boolean): string {
@@ -173,11 +173,11 @@ function pathBelow(path: string, key: string, isList: boolean): string {
 }
 
 /** Lists the values of a spec with their paths. */
-function fieldsOf(spec: unknown): readonly ResourceField[] {
+function flattenSpec(spec: unknown): readonly ResourceField[] {
   const fields: ResourceField[] = [];
   function add(path: string, value: unknown, depth: number): void {
     if (fields.length >= maxFields || value === null || value === undefined) return;
-    if (isOneField(value) || depth >= deepest) fields.push({ path, text: textOf(value) });
+    if (isOneField(value) || depth >= deepest) fields.push({ path, text: formatFieldValue(value) });
     else {
       for (const [key, inner] of Object.entries(value)) {
         add(pathBelow(path, key, Array.isArray(value)), inner, depth + 1);
@@ -188,14 +188,14 @@ function fieldsOf(spec: unknown): readonly ResourceField[] {
   return fields;
 }
 
-function eventOf(object: unknown): WatchEvent | null {
+function parseWatchEvent(object: unknown): WatchEvent | null {
   const parsed = watchEventSchema.safeParse(object);
   if (!parsed.success) return null;
   const { event, metadata, spec } = parsed.data;
   const { updated, annotations, ...resource } = metadata;
   const at = Date.parse(updated ?? '');
   const isRedacted = redactedBy in (annotations ?? {});
-  const fields = fieldsOf(spec).map(({ path, text: own }) => ({
+  const fields = flattenSpec(spec).map(({ path, text: own }) => ({
     path,
     text: isRedacted ? withHiddenMarks(own) : own,
   }));
@@ -210,7 +210,7 @@ export function readWatch({ watch, rest, hasGaps }: WatchRead, chunk: string): W
   const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});
   if (end === -1) return { watch, rest: all.length > maxPendingLength ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };
   const { objects, broken } = readJsonStream(all.slice(0, end + 3));
-  const events = objects.map(eventOf).filter((event) => event !== null);
+  const events = objects.map(parseWatchEvent).filter((event) => event !== null);
   return {
     watch: withWatchEvents(watch, events),
     rest: all.slice(end + 3),

@@ -8,14 +8,14 @@ const asWritten = { ...quiet, schema: 'failsafe', uniqueKeys: false } as const;
 const written = { indent: 4, lineWidth: 0 } as const;
 
 /** Strings that look like another type are quoted, so that Talos reads them as strings. */
-const textOf = (value: unknown): string =>
+const toYamlText = (value: unknown): string =>
   YAML.stringify(value, { ...quiet, ...written, compat: 'yaml-1.1', aliasDuplicateObjects: false });
 
-const nodeOf = (value: unknown): unknown => YAML.parseDocument(textOf(value), asWritten).contents;
+const toYamlNode = (value: unknown): unknown => YAML.parseDocument(toYamlText(value), asWritten).contents;
 
 /** The new node inherits the comments of the one that it replaces. */
-function inPlaceOf(old: unknown, value: unknown): unknown {
-  const node = nodeOf(value);
+function createReplacementNode(old: unknown, value: unknown): unknown {
+  const node = toYamlNode(value);
   if (!YAML.isNode(node) || !YAML.isNode(old)) return node;
   const { comment, commentBefore, spaceBefore } = old;
   return Object.assign(node, { comment, commentBefore, spaceBefore });
@@ -31,7 +31,7 @@ function withoutAliases(document: YAML.Document): void {
   });
 }
 
-const isOf = (document: YAML.Document, { kind, name }: Pick<ValueChange, 'kind' | 'name'>): boolean => {
+const isTargetDocument = (document: YAML.Document, { kind, name }: Pick<ValueChange, 'kind' | 'name'>): boolean => {
   if (!YAML.isMap(document.contents)) return false;
   const [own = 'v1alpha1', called = null] = ['kind', 'name'].map((key) => document.get(key) ?? undefined);
   return own === kind && (kind === 'v1alpha1' || called === name);
@@ -57,7 +57,7 @@ function change(document: YAML.Document, { path, value, kept = path.length }: Va
   while (held > 0 && !isMap(held)) held--;
   const inner = path.slice(held + 1).reduceRight<unknown>((one, key) => ({ [key]: one }), value);
   const place = path.slice(0, held + 1);
-  document.setIn(place, inPlaceOf(document.getIn(place, true), inner));
+  document.setIn(place, createReplacementNode(document.getIn(place, true), inner));
 }
 
 /**
@@ -67,19 +67,19 @@ function change(document: YAML.Document, { path, value, kept = path.length }: Va
 export function changedConfiguration(text: string, changes: readonly ValueChange[]): string {
   const documents = [...YAML.parseAllDocuments(text, asWritten)].filter(({ contents }) => contents !== null);
   const parts = documents.flatMap((document): readonly string[] => {
-    const own = changes.filter((one) => isOf(document, one));
+    const own = changes.filter((one) => isTargetDocument(document, one));
     const [from, , to] = document.range;
     if (own.length === 0) return [text.slice(from, to).replace(/^---[^\S\n]*\n/, '')];
     const whole = own.find(({ path }) => path.length === 0);
-    if (whole) return whole.value === undefined ? [] : [textOf(whole.value)];
+    if (whole) return whole.value === undefined ? [] : [toYamlText(whole.value)];
     withoutAliases(document);
     for (const one of own) change(document, one);
     if (document.directives) document.directives.docStart = null;
     return [document.toString(written)];
   });
   const added = changes.flatMap((one) =>
-    one.path.length === 0 && one.value !== undefined && !documents.some((document) => isOf(document, one))
-      ? [textOf(one.value)]
+    one.path.length === 0 && one.value !== undefined && !documents.some((document) => isTargetDocument(document, one))
+      ? [toYamlText(one.value)]
       : [],
   );
   return [...parts, ...added].map((part) => `${part.trimEnd()}\n`).join('---\n');

@@ -25,7 +25,10 @@ function withoutEmpty(value: unknown): unknown {
  * digest, so the digest may go in a journal. Older versions also hashed empty lists and maps, and such a digest is
  * returned if it is among the `known` digests of a journal.
  */
-export function digestOf(documents: readonly ConfigurationDocument[], known: readonly string[] = []): string {
+export function computeConfigDigest(
+  documents: readonly ConfigurationDocument[],
+  known: readonly string[] = [],
+): string {
   // In the newer documents, an empty list may have a meaning.
   const own = hash(documents.map(({ kind, value }) => (kind === 'v1alpha1' ? withoutEmpty(value) : value)));
   const older = hash(documents.map(({ value }) => value));

@@ -42,7 +42,7 @@ const reasons: Partial<Record<YAML.ErrorCode, string>> = {
   MISSING_CHAR: 'a quote or a bracket is not closed',
 };
 
-const reasonOf = ({ code, message }: YAML.YAMLError): string =>
+const describeYamlError = ({ code, message }: YAML.YAMLError): string =>
   /^Implicit \w* ?keys? need/.test(message) ? 'a field has no colon' : (reasons[code] ?? 'not valid YAML');
 
 const toNonEmptyString = (value: unknown): string | null =>
@@ -70,7 +70,7 @@ export function readDocuments(text: string): ReadDocuments {
   const documents: ConfigurationDocument[] = [];
   for (const one of YAML.parseAllDocuments(text, { ...yamlOptions, merge: true, lineCounter: counter })) {
     const [error] = one.errors;
-    if (error) return { reason: reasonOf(error), line: counter.linePos(error.pos[0]).line };
+    if (error) return { reason: describeYamlError(error), line: counter.linePos(error.pos[0]).line };
     const line = counter.linePos(one.range[0]).line;
     keepTexts(one);
     let value: unknown;
@@ -98,7 +98,7 @@ function entryWith({ items }: YAML.YAMLSeq, text: string): number {
 }
 
 /** Returns a field or list entry with its start offset. */
-function childOf(parent: unknown, step: DocumentStep): { readonly start: number; readonly value: unknown } | null {
+function findChild(parent: unknown, step: DocumentStep): { readonly start: number; readonly value: unknown } | null {
   if (YAML.isSeq(parent)) {
     const entry = parent.items[typeof step === 'object' ? entryWith(parent, step.text) : Number(step)];
     return YAML.isNode(entry) && entry.range ? { start: entry.range[0], value: entry } : null;
@@ -112,7 +112,7 @@ function childOf(parent: unknown, step: DocumentStep): { readonly start: number;
 function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep[]) {
   let [start, value, depth]: [number, unknown, number] = [contents?.range[0] ?? 0, contents, 0];
   for (const step of path) {
-    const child = childOf(value, step);
+    const child = findChild(value, step);
     if (child === null) break;
     ({ start, value } = child);
     depth += 1;

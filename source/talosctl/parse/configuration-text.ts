@@ -33,7 +33,7 @@ const options = {
   customTags: (tags: YAML.Tags) => tags.filter((tag) => typeof tag === 'string' || tag.format !== 'OCT'),
 } as const;
 
-const linesOf = (text: string): readonly string[] => sanitizeText(text).trimEnd().split('\n');
+const toSanitizedLines = (text: string): readonly string[] => sanitizeText(text).trimEnd().split('\n');
 
 /** Returns null if the text is not valid YAML, is only a string, or uses too many aliases. */
 export function withoutConfigurationSecrets(text: string): string | null {
@@ -57,7 +57,7 @@ export function withoutConfigurationSecrets(text: string): string | null {
  * mapping itself. @throws Error that does not quote the configuration
  */
 export function readConfigurationText(stdout: string): ConfigurationText {
-  if (stdout.length > maxConfigLength) return { whole: linesOf(stdout), hidden: null };
+  if (stdout.length > maxConfigLength) return { whole: toSanitizedLines(stdout), hidden: null };
   const [first] = YAML.parseAllDocuments(stdout, options);
   if (!first || first.errors.length > 0) throw new Error('no YAML');
   const resource: unknown = first.toJS({ maxAliasCount: 100 });
@@ -65,5 +65,5 @@ export function readConfigurationText(stdout: string): ConfigurationText {
   if (spec === null || spec === undefined) throw new Error('no machine configuration');
   const text = typeof spec === 'string' ? spec : YAML.stringify(spec, { ...options, lineWidth: 0 });
   const hidden = withoutConfigurationSecrets(text);
-  return { whole: linesOf(text), hidden: hidden === null ? null : linesOf(hidden) };
+  return { whole: toSanitizedLines(text), hidden: hidden === null ? null : toSanitizedLines(hidden) };
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { momentOf } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/age.ts';
 import { isUsableName } from '../../domain/logs/source.ts';
-import { processesOf } from '../../domain/tabs/container-status.ts';
+import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { Container, ContainerUse, ImageName, StaticPod } from '../../domain/tabs/containers.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSize } from './etcd.ts';
@@ -114,11 +114,11 @@ export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) 
       id: sanitizeLine(String(metadata.id)),
       phase: phase ?? null,
       isReady: ready ? ready.status === 'True' : null,
-      changedAt: momentOf(ready?.lastTransitionTime),
+      changedAt: parseTimestamp(ready?.lastTransitionTime),
       unmet: (conditions ?? []).filter(({ status }) => status !== 'True').map(unmetText),
       restarts: containerStatuses?.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0) ?? null,
       images: (containerStatuses ?? []).flatMap(({ image }) => image ?? []),
-      ...processesOf(containerStatuses ?? []),
+      ...summarizeContainerStates(containerStatuses ?? []),
     };
   });
 

@@ -4,7 +4,7 @@ import type { FilePlan } from '../../domain/convert/plan.ts';
 import { subsystems } from '../../domain/convert/rules.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
 import { asWritten, documentFieldsText, documentText, pairAt, type YamlStyle } from './new-documents.ts';
-import { applyEdits, commentsOf, type TextEdit } from './secret-placeholders.ts';
+import { applyEdits, findYamlComments, type TextEdit } from './secret-placeholders.ts';
 import { aliasText, isMergeKey, withoutAliases } from './without-aliases.ts';
 
 const startOfLine = (text: string, at: number): number => text.lastIndexOf('\n', at - 1) + 1;
@@ -15,58 +15,65 @@ const endOfLine = (text: string, at: number): number => {
 
 const isMain = ({ contents }: YAML.Document): boolean => YAML.isMap(contents) && !contents.has('kind');
 
-const indentOf = (line: string): number => line.length - line.trimStart().length;
+const getIndent = (line: string): number => line.length - line.trimStart().length;
 
-const rangeOf = (node: unknown): YAML.Range | null | undefined => (YAML.isNode(node) ? node.range : undefined);
+const getNodeRange = (node: unknown): YAML.Range | null | undefined => (YAML.isNode(node) ? node.range : undefined);
 
 /** A block's own range cannot be used, because it includes trailing comments and may reach the next line. */
-function endOf(node: unknown): number {
-  if (YAML.isPair(node)) return Math.max(endOf(node.key), endOf(node.value));
-  if (YAML.isCollection(node) && !node.flow) return endOf(node.items.at(-1));
-  return rangeOf(node)?.[1] ?? 0;
+function findValueEnd(node: unknown): number {
+  if (YAML.isPair(node)) return Math.max(findValueEnd(node.key), findValueEnd(node.value));
+  if (YAML.isCollection(node) && !node.flow) return findValueEnd(node.items.at(-1));
+  return getNodeRange(node)?.[1] ?? 0;
 }
 
-const startOf = ({ key }: YAML.Pair): number => rangeOf(key)?.[0] ?? 0;
+const getPairStart = ({ key }: YAML.Pair): number => getNodeRange(key)?.[0] ?? 0;
 
 /** Removes the lines of a field, including the comment above it and the comments inside it. */
-function linesOf(text: string, pair: YAML.Pair): TextEdit {
-  const from = startOf(pair);
+function buildLineRemoval(text: string, pair: YAML.Pair): TextEdit {
+  const from = getPairStart(pair);
   let start = startOfLine(text, from);
-  let end = endOfLine(text, endOf(pair) - 1);
+  let end = endOfLine(text, findValueEnd(pair) - 1);
   const indent = from - start;
   const isComment = (line: string): boolean => line.trimStart().startsWith('#');
   while (start > 0) {
     const above = startOfLine(text, start - 1);
     const line = text.slice(above, start);
-    if (!isComment(line) || indentOf(line) !== indent) break;
+    if (!isComment(line) || getIndent(line) !== indent) break;
     start = above;
   }
   for (let at = end; at < text.length; at = endOfLine(text, at)) {
     const line = text.slice(at, endOfLine(text, at));
     if (line.trim() === '') continue;
-    if (!isComment(line) || indentOf(line) <= indent) break;
+    if (!isComment(line) || getIndent(line) <= indent) break;
     end = at + line.length;
   }
   return { start, end, text: '' };
 }
 
 /** Inside braces, one comma is removed with the field. `removed` lists all fields that are being removed. */
-function removalOf(text: string, root: unknown, path: FieldPath, gone: readonly YAML.Pair[]): readonly TextEdit[] {
+function buildFieldRemoval(
+  text: string,
+  root: unknown,
+  path: FieldPath,
+  gone: readonly YAML.Pair[],
+): readonly TextEdit[] {
   const pair = pairAt(root, path);
   const parent = path.length > 1 ? pairAt(root, path.slice(0, -1))?.value : root;
   if (!pair) return [];
-  if (!YAML.isMap(parent) || !parent.flow) return [linesOf(text, pair)];
+  if (!YAML.isMap(parent) || !parent.flow) return [buildLineRemoval(text, pair)];
   const at = parent.items.indexOf(pair);
   const [next, ...later] = parent.items.slice(at + 1);
   if (next && [next, ...later].some((one) => !gone.includes(one)))
-    return [{ start: startOf(pair), end: startOf(next), text: '' }];
-  return [{ start: at === 0 ? startOf(pair) : endOf(parent.items[at - 1]), end: endOf(pair), text: '' }];
+    return [{ start: getPairStart(pair), end: getPairStart(next), text: '' }];
+  return [
+    { start: at === 0 ? getPairStart(pair) : findValueEnd(parent.items[at - 1]), end: findValueEnd(pair), text: '' },
+  ];
 }
 
 /** A remaining alias is replaced by its value if its anchor is removed from the document. */
 function orphanedAliases(main: YAML.Document, removals: readonly TextEdit[]): readonly TextEdit[] {
   const isGone = (node: unknown): boolean => {
-    const [at = -1] = rangeOf(node) ?? [];
+    const [at = -1] = getNodeRange(node) ?? [];
     return removals.some(({ start, end }) => at >= start && at < end);
   };
   const edits: TextEdit[] = [];
@@ -96,7 +103,7 @@ function goneFrom(main: YAML.Document, places: readonly FieldPath[]): readonly F
 }
 
 /** Detects the main document's indentation, and falls back to the style that Talos uses. */
-function styleOf(text: string): YamlStyle {
+function detectYamlStyle(text: string): YamlStyle {
   const indent = /^\S+:[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\r?\n)*( +)\S/m.exec(text)?.[1]?.length ?? 4;
   const list = /^( *)[^\s#-][^\n]*:[ \t]*\r?\n( *)- /m.exec(text);
   return {
@@ -106,13 +113,13 @@ function styleOf(text: string): YamlStyle {
   };
 }
 
-const keyOf = (kind: unknown, name: unknown): string => `${String(kind)} ${String(name ?? '')}`;
+const getDocumentKey = (kind: unknown, name: unknown): string => `${String(kind)} ${String(name ?? '')}`;
 
 /** Documents with the same kind and name are merged into one. */
 function joined(documents: readonly NewDocument[]): readonly NewDocument[] {
   const found = new Map<string, NewDocument>();
   for (const one of documents) {
-    const key = keyOf(one.kind, one.name);
+    const key = getDocumentKey(one.kind, one.name);
     found.set(key, { ...one, content: { ...found.get(key)?.content, ...one.content } });
   }
   return [...found.values()];
@@ -168,12 +175,12 @@ function lostComments(
 ): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const linesIn = (one: string) =>
-    commentsOf(one).map(({ start, end }) => ({ start, line: one.slice(start, end).trimEnd() }));
+    findYamlComments(one).map(({ start, end }) => ({ start, line: one.slice(start, end).trimEnd() }));
   const moved = linesIn(written).map(({ line }) => line);
   const isRemoved = (at: number): boolean => removals.some(({ start, end }) => at >= start && at < end);
   let rest = linesIn(text).filter(({ start, line }) => line !== '#' && isRemoved(start));
   const keep = (parts: readonly TextEdit[], one: NewDocument | undefined): void => {
-    const key = keyOf(one?.kind, one?.name);
+    const key = getDocumentKey(one?.kind, one?.name);
     const isOwn = (at: number): boolean => parts.some(({ start, end }) => at >= start && at < end);
     for (const { line } of rest.filter(({ start }) => isOwn(start))) {
       const index = moved.indexOf(line);
@@ -186,7 +193,7 @@ function lostComments(
   for (const { places, documents } of moves) {
     const own = places.flatMap((place) => pairAt(main.contents, fieldPath(place)) ?? []);
     keep(
-      own.map((pair) => linesOf(text, pair)),
+      own.map((pair) => buildLineRemoval(text, pair)),
       documents[0] ?? first,
     );
   }
@@ -199,13 +206,13 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
   const documents = [...YAML.parseAllDocuments(text, asWritten)] as YAML.Document.Parsed[];
   const main = documents.find(isMain);
   if (!main) return { edits: [], added: [] };
-  const style = styleOf(text);
+  const style = detectYamlStyle(text);
   const paths = goneFrom(
     main,
     moves.flatMap(({ places }) => places.map(fieldPath)),
   );
   const gone = paths.flatMap((path) => pairAt(main.contents, path) ?? []);
-  const removals = paths.flatMap((path) => removalOf(text, main.contents, path, gone));
+  const removals = paths.flatMap((path) => buildFieldRemoval(text, main.contents, path, gone));
   const edits = [...removals, ...orphanedAliases(main, removals)];
   const old = withoutAliases(main.contents, main);
   const made = joined(moves.flatMap((move) => move.documents));
@@ -213,14 +220,16 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
   const lost = lostComments(text, main, moves, removals, written);
   const added: string[] = [];
   for (const one of made) {
-    const key = keyOf(one.kind, one.name);
+    const key = getDocumentKey(one.kind, one.name);
     const comments = lost.get(key) ?? '';
     const there = documents.find(
       ({ contents }) =>
-        YAML.isMap(contents) && contents.has('kind') && keyOf(contents.get('kind'), contents.get('name')) === key,
+        YAML.isMap(contents) &&
+        contents.has('kind') &&
+        getDocumentKey(contents.get('kind'), contents.get('name')) === key,
     );
     if (there?.contents) {
-      const at = endOfLine(text, endOf(there.contents) - 1);
+      const at = endOfLine(text, findValueEnd(there.contents) - 1);
       const gap = text[at - 1] === '\n' ? '' : '\n';
       edits.push({
         start: at,
@@ -237,7 +246,7 @@ export function addedText(text: string, { moves }: FilePlan): string {
   const main = [...YAML.parseAllDocuments(text, asWritten)].find(isMain);
   const documents = joined(moves.flatMap((move) => move.documents));
   const old = main && withoutAliases(main.contents, main);
-  return documents.map((one) => documentText(one, old, styleOf(text))).join('---\n');
+  return documents.map((one) => documentText(one, old, detectYamlStyle(text))).join('---\n');
 }
 
 /** Returns true if only comments and separators are left of the main document. */

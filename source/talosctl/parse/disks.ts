@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { momentOf } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/age.ts';
 import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/disks.ts';
 import type { Mount } from '../../domain/file-systems.ts';
 import type { EphemeralRoom, OwnVolume, Room } from '../../domain/preflight/survey.ts';
@@ -130,7 +130,7 @@ export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) 
       bytes: told.size ?? null,
       encryption: told.encryptionProvider,
       error: told.errorMessage,
-      changedAt: momentOf(metadata.updated),
+      changedAt: parseTimestamp(metadata.updated),
     };
   });
 
@@ -209,7 +209,7 @@ const ownVolumes: Readonly<Record<string, OwnVolume>> = {
 };
 
 /** @throws Error if the mount's sizes are unknown */
-function roomOf({ place, totalBytes, availableBytes }: Mount): Room {
+function getMountSpace({ place, totalBytes, availableBytes }: Mount): Room {
   if (totalBytes === null || availableBytes === null) throw new Error(`the size of ${place}`);
   return { totalBytes, availableBytes };
 }
@@ -218,13 +218,13 @@ function roomOf({ place, totalBytes, availableBytes }: Mount): Room {
  * Returns the space on EPHEMERAL (/var) and on separate volumes below it, or null if it is not mounted.
  * @throws Error if the sizes cannot be read
  */
-export function ephemeralOf(mounts: readonly Mount[]): EphemeralRoom | null {
+export function findEphemeralSpace(mounts: readonly Mount[]): EphemeralRoom | null {
   const mount = mounts.find(({ place }) => place === '/var');
   if (!mount) return null;
   const volumes = mounts.flatMap((one) => {
     const name = ownVolumes[one.place];
     // A directory of EPHEMERAL that is mounted a second time has no space of its own.
-    return name && one.device !== mount.device ? [{ name, ...roomOf(one) }] : [];
+    return name && one.device !== mount.device ? [{ name, ...getMountSpace(one) }] : [];
   });
-  return { ...roomOf(mount), ...(volumes.length > 0 && { volumes }) };
+  return { ...getMountSpace(mount), ...(volumes.length > 0 && { volumes }) };
 }

@@ -4,9 +4,9 @@ import { hiddenMark, withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { type ConfigurationParseError, readDocuments, yamlOptions } from './configuration-documents.ts';
 import {
   applyEdits,
+  formatPlaceholder,
   type HiddenValue,
   type PlaceholderSecrets,
-  placeholderOf,
   resemblesPlaceholder,
   secretComments,
   type TextEdit,
@@ -41,7 +41,7 @@ function createCollector(text: string) {
     let name = wanted;
     for (let count = 2; secrets.has(name); count++) name = `${wanted}-${count}`;
     secrets.set(name, hidden);
-    return placeholderOf(name);
+    return formatPlaceholder(name);
   }
 
   function replace(start: number, end: number, by: () => string): void {

@@ -89,13 +89,13 @@ export function readEtcdMember(row: Row): EtcdMember | null {
   return {
     id: normalizeId(id),
     hostname: sanitizeLine(row.HOSTNAME ?? ''),
-    hosts: hostsOf(row['PEER URLS']),
-    clientHosts: hostsOf(row['CLIENT URLS']),
+    hosts: parseUrlHosts(row['PEER URLS']),
+    clientHosts: parseUrlHosts(row['CLIENT URLS']),
     learner: row.LEARNER === 'true',
   };
 }
 
-function hostsOf(urls = ''): readonly string[] {
+function parseUrlHosts(urls = ''): readonly string[] {
   return urls
     .split(',')
     .map(hostOfUrl)

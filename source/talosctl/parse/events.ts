@@ -1,7 +1,7 @@
 import { type MachineEvent, withEvents } from '../../domain/tabs/events.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { quoteOutput } from './not-understood.ts';
-import { firstLineOf } from './table.ts';
+import { getFirstCellLine } from './table.ts';
 
 /** An event says what changed, not the current state, so it is only a hint about what to read again. */
 export interface NodeEvent {
@@ -53,7 +53,7 @@ export function createEventReader(): EventReader {
     begun = null;
     if (!event || !second) return null;
     const [, subject = '', message = ''] = second;
-    return { ...event, subject: sanitizeLine(subject), message: sanitizeMessage(firstLineOf(message)) };
+    return { ...event, subject: sanitizeLine(subject), message: sanitizeMessage(getFirstCellLine(message)) };
   }
 
   return { push: (lines) => lines.map(read).filter((event) => event !== null) };

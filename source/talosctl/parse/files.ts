@@ -20,7 +20,7 @@ const kinds: Readonly<Record<string, FileKind>> = {
 };
 
 /** A leading setuid, setgid or sticky flag still means a regular file. */
-const kindOf = (mode: string): FileKind => kinds[mode[0] ?? ''] ?? (/^[ugt]/.test(mode) ? 'file' : 'other');
+const getFileKind = (mode: string): FileKind => kinds[mode[0] ?? ''] ?? (/^[ugt]/.test(mode) ? 'file' : 'other');
 
 const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -103,7 +103,7 @@ function readEntry(line: string, header: string, now: number): NodeRow<FileEntry
   if (!match) return null;
   const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = match;
   const [label, display] = readTail(line, rest, header);
-  const kind = kindOf(mode);
+  const kind = getFileKind(mode);
   const whole = unescapedCell(display);
   const [raw = '', ...targets] = kind === 'link' ? whole.split(' -> ') : [whole];
   const value: FileEntry = {

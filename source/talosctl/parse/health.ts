@@ -21,7 +21,7 @@ const stepLine = /^waiting for (.+?): (.*)$/;
 const endLine = /^(healthcheck error: |rpc error: |error )/;
 const countLine = /^\d+ errors? occurred:$/;
 
-function messageOf(messageLines: readonly string[]): string | null {
+function joinMessageLines(messageLines: readonly string[]): string | null {
   return messageLines.length === 0 ? null : messageLines.join('; ').slice(0, maxMessageLength);
 }
 
@@ -37,14 +37,14 @@ export function createHealthProgress(): HealthProgress {
     current = name;
     messageLines = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
     const state = text === 'OK' || text === 'SKIP' ? 'passed' : 'waiting';
-    steps.set(name, { name, state, message: messageOf(messageLines) });
+    steps.set(name, { name, state, message: joinMessageLines(messageLines) });
   }
 
   function addMessageLine(text: string): void {
     const step = current === null ? undefined : steps.get(current);
     if (step?.state !== 'waiting' || messageLines.length >= maxMessageLines) return;
     messageLines = [...messageLines, text];
-    steps.set(step.name, { ...step, message: messageOf(messageLines) });
+    steps.set(step.name, { ...step, message: joinMessageLines(messageLines) });
   }
 
   function read(line: string): void {

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
 import { imageTagsIn } from '../../domain/upgrade-k8s/version-changes.ts';
 import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
-import { digestOf } from './configuration-digest.ts';
+import { computeConfigDigest } from './configuration-digest.ts';
 import { unquoted } from './configuration-text.ts';
 
 /** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
@@ -67,7 +67,7 @@ const containerdSettings = z.object({ content: optional });
 const virtualAddressKinds = ['Layer2VIPConfig', 'HCloudVIPConfig'];
 
 /** talosctl prints the spec either as one string or as the mapping itself. */
-function documentsOf(printed: unknown): readonly unknown[] {
+function parseSpecDocuments(printed: unknown): readonly unknown[] {
   const spec = unquoted(printed);
   if (typeof spec !== 'string') return [spec];
   return YAML.parseAllDocuments(spec, options).map((one) => {
@@ -76,7 +76,7 @@ function documentsOf(printed: unknown): readonly unknown[] {
   });
 }
 
-function virtualAddressesOf(main: z.infer<typeof v1alpha1>, others: readonly z.infer<typeof document>[]) {
+function listVirtualAddresses(main: z.infer<typeof v1alpha1>, others: readonly z.infer<typeof document>[]) {
   const interfaces = main.machine?.network?.interfaces ?? [];
   const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
@@ -85,7 +85,7 @@ function virtualAddressesOf(main: z.infer<typeof v1alpha1>, others: readonly z.i
 }
 
 /** IPVS is reported with the kernel modules and extension services, because it needs a kernel module. */
-function modulesOf(
+function extractModulesAndServices(
   { machine, cluster }: z.infer<typeof v1alpha1>,
   others: readonly z.infer<typeof document>[],
 ): Pick<MachineConfiguration, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
@@ -108,7 +108,7 @@ function modulesOf(
 const oldContainerd =
   /^\s*(?:(\[\s*(?:metrics|grpc|ttrpc)\s*\])|(metrics|grpc|ttrpc)\.|(default_runtime_name)\s*=\s*["']nvidia["'])/gm;
 
-function containerdOf(
+function findObsoleteContainerd(
   { machine }: z.infer<typeof v1alpha1>,
   documents: readonly unknown[],
 ): Pick<MachineConfiguration, 'oldContainerd'> {
@@ -133,12 +133,12 @@ function readSpec(documents: readonly unknown[]): MachineConfiguration {
   const others = documents.map((one) => document.parse(one));
   const main = v1alpha1.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
   const install = main.machine?.install;
-  const documentOf = (wanted: string) => others.find(({ kind }) => kind === wanted) ?? {};
-  const { installer, provisioning } = unattendedInstall.parse(documentOf('UnattendedInstallConfig'));
+  const findDocument = (wanted: string) => others.find(({ kind }) => kind === wanted) ?? {};
+  const { installer, provisioning } = unattendedInstall.parse(findDocument('UnattendedInstallConfig'));
   const unattended = shown(installer?.image);
   const diskSelector = provisioning?.diskSelector?.match;
-  const { endpoint } = kubernetesCluster.parse(documentOf('KubeClusterConfig'));
-  const { apiPort } = apiServer.parse(documentOf('KubeAPIServerConfig'));
+  const { endpoint } = kubernetesCluster.parse(findDocument('KubeClusterConfig'));
+  const { apiPort } = apiServer.parse(findDocument('KubeAPIServerConfig'));
   const apiServerPort = apiPort || main.cluster?.controlPlane?.localAPIServerPort;
   const kinds = new Set(others.flatMap(({ kind }) => shown(kind) ?? []));
   const type = main.machine?.type;
@@ -151,10 +151,10 @@ function readSpec(documents: readonly unknown[]): MachineConfiguration {
     ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: shown(endpoint) ?? shown(main.cluster?.controlPlane?.endpoint),
     ...(apiServerPort ? { apiServerPort } : {}),
-    virtualAddresses: virtualAddressesOf(main, others),
+    virtualAddresses: listVirtualAddresses(main, others),
     ...(type ? { kubernetesImages: imageTagsIn(asDocuments(others), role) } : {}),
-    ...modulesOf(main, others),
-    ...containerdOf(
+    ...extractModulesAndServices(main, others),
+    ...findObsoleteContainerd(
       main,
       documents.filter((_, index) => others[index]?.kind === 'CRICustomizationConfig'),
     ),
@@ -183,9 +183,9 @@ function readOne(text: string): PrintedConfiguration {
   if (text.length > maxConfigLength) return { node, isOnDisk, value: null };
   try {
     const { metadata, spec } = resource.parse(YAML.parse(text, options));
-    const documents = documentsOf(spec).filter((one) => one !== null);
+    const documents = parseSpecDocuments(spec).filter((one) => one !== null);
     const fields = documents.map((one) => document.parse(one));
-    const digest = digestOf(asDocuments(fields));
+    const digest = computeConfigDigest(asDocuments(fields));
     const updatedAt = metadata?.updated ? Date.parse(metadata.updated) : null;
     return { node, isOnDisk, value: readSpec(documents), revision: { digest, updatedAt } };
   } catch {

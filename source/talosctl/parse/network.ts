@@ -197,7 +197,7 @@ export function readConnection(row: Row): Connection | null {
 /** Each direction has bytes, packets, errors, drops and four more counters. */
 const perDirection = 8;
 
-function trafficOf(numbers: readonly number[]): Traffic {
+function toTraffic(numbers: readonly number[]): Traffic {
   const [bytes = 0, packets = 0, errors = 0, drops = 0] = numbers;
   return { bytes, packets, errors, drops };
 }
@@ -209,8 +209,8 @@ function readLine(line: string): readonly DeviceCounters[] {
   return [
     {
       device: sanitizeLine(device),
-      received: trafficOf(numbers.slice(0, perDirection)),
-      sent: trafficOf(numbers.slice(perDirection)),
+      received: toTraffic(numbers.slice(0, perDirection)),
+      sent: toTraffic(numbers.slice(perDirection)),
     },
   ];
 }

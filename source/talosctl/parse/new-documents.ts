@@ -14,7 +14,7 @@ export interface YamlStyle {
 }
 
 /** A string is quoted if YAML 1.1 or 1.2 would read it as anything else. */
-function scalarOf(value: string | number | boolean): YAML.Scalar {
+function toYamlScalar(value: string | number | boolean): YAML.Scalar {
   const scalar = new YAML.Scalar(String(value));
   const isPlain =
     typeof value !== 'string' ||
@@ -56,16 +56,16 @@ function nodeFor(
     return { node: list, above: null };
   }
   return isFields(content)
-    ? { node: mapOf(content as Readonly<Record<string, Content | undefined>>, old), above: null }
-    : { node: scalarOf(content as string | number | boolean), above: null };
+    ? { node: buildYamlMap(content as Readonly<Record<string, Content | undefined>>, old), above: null }
+    : { node: toYamlScalar(content as string | number | boolean), above: null };
 }
 
-function mapOf(fields: Readonly<Record<string, Content | undefined>>, old: unknown): YAML.YAMLMap {
+function buildYamlMap(fields: Readonly<Record<string, Content | undefined>>, old: unknown): YAML.YAMLMap {
   const map = new YAML.YAMLMap();
   for (const [name, content] of Object.entries(fields)) {
     if (content === undefined) continue;
     const { node, above } = nodeFor(content, old);
-    const key = scalarOf(name);
+    const key = toYamlScalar(name);
     if (above) key.commentBefore = above;
     map.items.push(new YAML.Pair(key, node));
   }
@@ -74,17 +74,20 @@ function mapOf(fields: Readonly<Record<string, Content | undefined>>, old: unkno
   return map;
 }
 
-const textOf = (map: YAML.YAMLMap, style: YamlStyle): string => {
+const stringifyMap = (map: YAML.YAMLMap, style: YamlStyle): string => {
   const document = new YAML.Document(null, asWritten);
   document.contents = map as unknown as typeof document.contents;
   return document.toString({ ...style, lineWidth: 0 });
 };
 
 export const documentFieldsText = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
-  textOf(mapOf(content, old), style);
+  stringifyMap(buildYamlMap(content, old), style);
 
 /** Formats a new document without the leading `---` line. */
 export function documentText(document: NewDocument, old: unknown, style: YamlStyle): string {
   const { kind, name, content } = document;
-  return textOf(mapOf({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old), style);
+  return stringifyMap(
+    buildYamlMap({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old),
+    style,
+  );
 }

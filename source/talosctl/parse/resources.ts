@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import parse from 'semver/functions/parse.js';
 import * as z from 'zod';
-import { momentOf } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/age.ts';
 import type { Member } from '../../domain/kubernetes-nodes.ts';
 import type { CpuSample, Extensions, KubernetesNode, MachineStatus, Role } from '../../domain/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
@@ -70,7 +70,7 @@ const machineStatusSpec = z.object({
 export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
   const resource = first(resources);
   const spec = machineStatusSpec.parse(resource.spec);
-  const changedAt = ['booting', 'running'].includes(spec.stage) ? null : momentOf(resource.metadata.updated);
+  const changedAt = ['booting', 'running'].includes(spec.stage) ? null : parseTimestamp(resource.metadata.updated);
   return {
     ...(changedAt !== null && { changedAt }),
     stage: spec.stage,
@@ -84,14 +84,14 @@ export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
 const machineType = z.enum(['controlplane', 'worker', 'init', 'unknown']);
 
 /** Returns null for a machine in maintenance mode, which has no type yet. */
-export function roleOf(type: string): Role | null {
+export function parseMachineRole(type: string): Role | null {
   const parsed = machineType.safeParse(type);
   if (!parsed.success || parsed.data === 'unknown') return null;
   return parsed.data === 'worker' ? 'worker' : 'controlplane';
 }
 
 export const readMachineType: ResourceReader<Role> = (resources) => {
-  const role = roleOf(z.string().parse(first(resources).spec));
+  const role = parseMachineRole(z.string().parse(first(resources).spec));
   if (!role) throw new Error('the machine has no type yet');
   return role;
 };
@@ -130,7 +130,7 @@ const extensionSpec = z.object({
 const virtualExtensions = new Set(['schematic', 'modules.dep']);
 
 /** Returns true if the ID is the hash of this text, and nothing in the text could confuse a terminal. */
-export const isSchematicOf = (id: string | null, contents: string): boolean =>
+export const isMatchingSchematic = (id: string | null, contents: string): boolean =>
   createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
 
 /** An Image Factory adds a row with the schematic's ID, its own address and, since Talos 1.7, the text. */
@@ -140,7 +140,7 @@ export const readExtensions: ResourceReader<Extensions> = (resources) => {
   const factory = /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1];
   return {
     schematic,
-    ...(extraInfo && isSchematicOf(schematic, extraInfo) && { contents: extraInfo }),
+    ...(extraInfo && isMatchingSchematic(schematic, extraInfo) && { contents: extraInfo }),
     ...(factory && { factory }),
     list: rows.filter((row) => !virtualExtensions.has(row.name)).map(({ name, version }) => ({ name, version })),
   };
@@ -168,7 +168,7 @@ export const readCpu: ResourceReader<CpuSample> = (resources) => {
     version: Number(resource.metadata.version),
     totalSeconds,
     busySeconds: totalSeconds - total.idle - total.iowait,
-    writtenAt: momentOf(resource.metadata.updated),
+    writtenAt: parseTimestamp(resource.metadata.updated),
   };
 };
 
@@ -189,7 +189,7 @@ export const readMembers: ResourceReader<readonly Member[]> = (resources) =>
     return {
       nodeId: spec.nodeId,
       hostname: spec.hostname,
-      role: roleOf(spec.machineType),
+      role: parseMachineRole(spec.machineType),
       addresses: spec.addresses,
     };
   });
@@ -209,6 +209,6 @@ const spec = z.object({
 export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources) =>
   resources.map(({ metadata, spec: rawSpec }) => ({
     id: sanitizeLine(String(metadata.id)),
-    since: momentOf(metadata.created),
+    since: parseTimestamp(metadata.created),
     ...spec.parse(rawSpec),
   }));

@@ -17,7 +17,7 @@ export type PlaceholderSecrets = ReadonlyMap<string, HiddenValue>;
 /** Names are limited to these characters, so that a placeholder is plain text anywhere in YAML. */
 export const placeholders = /<secret ([\w./-]+)>/g;
 
-export const placeholderOf = (name: string): string => `<secret ${name}>`;
+export const formatPlaceholder = (name: string): string => `<secret ${name}>`;
 
 const partOfOne = /<\s*secret|\bsecret\s+[\w./-]+>/i;
 
@@ -32,7 +32,7 @@ export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets)
   if (partOfOne.test(rest)) return true;
   if (rest.length < fewest || !/[<>]/.test(rest)) return false;
   return [...secrets.keys()].some((name) => {
-    const whole = placeholderOf(name);
+    const whole = formatPlaceholder(name);
     return whole.startsWith(rest) || whole.endsWith(rest) || rest.includes(`${name}>`) || rest.includes(`<${name}`);
   });
 }
@@ -43,7 +43,7 @@ interface Part {
 }
 
 /** The ranges exclude the line break. */
-export function commentsOf(text: string): readonly Part[] {
+export function findYamlComments(text: string): readonly Part[] {
   const comments: Part[] = [];
   let at = 0;
   let isScalar = false;
@@ -104,7 +104,7 @@ export function secretComments(text: string, hidden: readonly HiddenValue[]): re
     return isSecret(name) ? indent : Math.max(name.length, indent);
   }
 
-  return commentsOf(text).flatMap(({ start, end }) => {
+  return findYamlComments(text).flatMap(({ start, end }) => {
     const at = secretIn(text.slice(start, end));
     return at === null || start + at >= end ? [] : [{ start: start + at, end }];
   });

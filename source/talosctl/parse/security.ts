@@ -51,9 +51,9 @@ export const readKernelProtection: ResourceReader<KernelProtection> = (resources
   kernelProtection(readKernelArguments(resources));
 
 /** Parses the output of `read /proc/cmdline`. */
-export const kernelProtectionOf = (line: string): KernelProtection => kernelProtection(splitKernelArguments(line));
+export const parseKernelProtection = (line: string): KernelProtection => kernelProtection(splitKernelArguments(line));
 
-const nameOf = ({ metadata }: Resource): string => sanitizeLine(String(metadata.id));
+const getResourceName = ({ metadata }: Resource): string => sanitizeLine(String(metadata.id));
 
 const volumeSpec = z.object({
   type: optional,
@@ -70,7 +70,7 @@ const neverEncrypted = ['EFI', 'BIOS', 'BOOT', 'META'];
 export const readEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
     const spec = volumeSpec.parse(resource.spec);
-    const name = nameOf(resource);
+    const name = getResourceName(resource);
     const isOnDisk = spec.type === null || spec.type === 'partition' || spec.type === 'disk';
     if (!isOnDisk || neverEncrypted.includes(name)) return [];
     return {
@@ -88,7 +88,7 @@ const mountSpec = z.object({ encrypted: z.boolean(), encryptionProviders: list }
 export const readMountEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
     const { encrypted, encryptionProviders } = mountSpec.parse(resource.spec);
-    const name = nameOf(resource);
+    const name = getResourceName(resource);
     if (neverEncrypted.includes(name)) return [];
     const provider = encrypted ? encryptionProviders.join(', ') || 'encrypted' : null;
     return { name, provider, keys: [], failedKeys: [], isReady: true };

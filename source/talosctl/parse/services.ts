@@ -1,6 +1,6 @@
 import type { Service } from '../../domain/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { firstLineOf, type Row, readDuration } from './table.ts';
+import { getFirstCellLine, type Row, readDuration } from './table.ts';
 
 /**
  * Talos never health-checks these services (internal/app/machined/pkg/system/services), but 1.7.7 and 1.8.0 to 1.8.3
@@ -82,7 +82,7 @@ export function readServiceEvents(stdout: string, now: number): readonly Service
     return [
       {
         state: sanitizeLine(state),
-        message: sanitizeMessage(firstLineOf(message)),
+        message: sanitizeMessage(getFirstCellLine(message)),
         at: duration === null ? null : Math.round(now - duration),
       },
     ];

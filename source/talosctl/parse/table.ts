@@ -22,7 +22,7 @@ export function unescapedCell(cell: string): string {
 }
 
 /** Older talosctl versions print a message's further lines separately, and those are skipped too. */
-export const firstLineOf = (cell: string): string => unescapedCell(cell).split('\n', 1).join();
+export const getFirstCellLine = (cell: string): string => unescapedCell(cell).split('\n', 1).join();
 
 interface Column {
   readonly name: string;
@@ -60,7 +60,7 @@ export function readTable(text: string, firstColumns: readonly string[]): readon
 const gap = 2;
 
 function isBelow(line: string, [, ...others]: readonly Column[]): boolean {
-  const cell = cellsOf(line);
+  const cell = createCodePointSlicer(line);
   return others.every(({ start }) => cell(start - gap, start).trim() === '');
 }
 
@@ -73,14 +73,14 @@ function setAnew(line: string, header: readonly Column[]): readonly Column[] {
 }
 
 function readRow(line: string, columns: readonly Column[]): Row {
-  const cell = cellsOf(line);
+  const cell = createCodePointSlicer(line);
   return Object.fromEntries(
     columns.map((column, index) => [column.name, unescapedCell(cell(column.start, columns[index + 1]?.start).trim())]),
   );
 }
 
 /** Most lines have one code unit per code point, and need not be split into an array. */
-function cellsOf(line: string): (start: number, end: number | undefined) => string {
+function createCodePointSlicer(line: string): (start: number, end: number | undefined) => string {
   if (!/[\ud800-\udfff]/.test(line)) return (start, end) => line.slice(start, end);
   const characters = Array.from(line);
   return (start, end) => characters.slice(start, end).join('');
@@ -99,7 +99,7 @@ export function readCells(
     .slice(headerAt + 1)
     .filter((line) => line.trim() !== '')
     .map((line) => {
-      const cell = cellsOf(line);
+      const cell = createCodePointSlicer(line);
       return columns.map(({ start }, at) => unescapedCell(cell(start, columns[at + 1]?.start).trim()));
     });
   return { columns: columns.map(({ name }) => name), rows };

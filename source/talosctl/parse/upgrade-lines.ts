@@ -143,7 +143,7 @@ const ownRules: readonly Rule[] = [
   [/^\S*[^\s:] Upgrade request received /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
 ];
 
-function firstOf(rules: readonly Rule[], text: string): UpgradeLine | null {
+function applyFirstMatchingRule(rules: readonly Rule[], text: string): UpgradeLine | null {
   for (const [pattern, read] of rules) {
     const match = pattern.exec(text);
     if (match) return read(match, text);
@@ -158,16 +158,16 @@ const clientLine = /^[^\s"]{1,255}: (.*)$/;
 /** Parses a further line of a multi-line installer message, which has no node prefix. */
 export function readInstallerLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
-  return text === '' || clientLine.test(text) ? null : firstOf(clientRules.slice(-1), text);
+  return text === '' || clientLine.test(text) ? null : applyFirstMatchingRule(clientRules.slice(-1), text);
 }
 
 /** Returns null for a line that is harmless, empty or not understood. */
 export function readUpgradeLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
-  const own = firstOf(ownRules, text);
+  const own = applyFirstMatchingRule(ownRules, text);
   if (own || /^WARNING: |^Flag --/.test(text)) return own;
   const tracked = trackerLine.exec(text);
-  if (tracked) return firstOf(trackerRules, tracked[1] ?? '');
+  if (tracked) return applyFirstMatchingRule(trackerRules, tracked[1] ?? '');
   const client = clientLine.exec(text);
-  return client ? firstOf(clientRules, client[1] ?? '') : null;
+  return client ? applyFirstMatchingRule(clientRules, client[1] ?? '') : null;
 }

@@ -37,7 +37,7 @@ const failedInstaller = /task "upgrade" failed: (?:task "upgrade" failed: )?(.*)
 
 export const isInstallerFailure = (text: string): boolean => failedInstaller.test(text);
 
-export function problemKindOf(text: string): ReportedProblemKind {
+export function classifyUpgradeProblem(text: string): ReportedProblemKind {
   if (isInstallerFailure(text)) return 'install';
   const matched = kinds.find(([pattern]) => pattern.test(text));
   if (matched) return matched[1];
@@ -89,7 +89,7 @@ function imageMessage(text: string): string {
 /** If talosctl was killed during the drain, the error says nothing about the pods. */
 const isInterrupted = ({ kind, text }: RawProblem): boolean => kind === 'drain' && text.includes('context canceled');
 
-function messageOf(recorded: RawProblem): string {
+function formatProblemMessage(recorded: RawProblem): string {
   const { kind, text } = recorded;
   if (isInterrupted(recorded)) return 'it was killed while draining the node';
   const installer = failedInstaller.exec(text)?.[1];
@@ -98,7 +98,7 @@ function messageOf(recorded: RawProblem): string {
   return message.slice(0, maxMessageLength);
 }
 
-function hintOf(recorded: RawProblem): string | null {
+function getProblemHint(recorded: RawProblem): string | null {
   const { kind, text } = recorded;
   if (isInterrupted(recorded)) return hints().aborted;
   if (/no space left on device/.test(text)) return spaceHint();
@@ -124,8 +124,8 @@ export function createUpgradeProblems(): UpgradeProblems {
     all: () =>
       recorded.map((problem) => ({
         kind: problem.kind,
-        message: messageOf(problem),
-        hint: hintOf(problem),
+        message: formatProblemMessage(problem),
+        hint: getProblemHint(problem),
         isRefusal: !problem.wasBegun && refusals.includes(problem.kind),
       })),
   };
@@ -157,13 +157,13 @@ export interface Evictions {
 const named =
   /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
 
-const keyOf = (namespace: string, name: string) => `${namespace}/${name}`;
+const getPodKey = (namespace: string, name: string) => `${namespace}/${name}`;
 
 export function createEvictions(): Evictions {
   const pods = new Map<string, Eviction>();
 
   function put(namespace: string, name: string, at: number, reason: string | null): void {
-    const key = keyOf(namespace, name);
+    const key = getPodKey(namespace, name);
     const known = pods.get(key);
     if (!known && (pods.size >= maxPods || key.length > maxPodKeyLength)) return;
     pods.set(key, {
@@ -176,7 +176,7 @@ export function createEvictions(): Evictions {
 
   return {
     ask: (namespace, name, at) => put(namespace, name, at, null),
-    remove: (namespace, name) => pods.delete(keyOf(namespace, name)),
+    remove: (namespace, name) => pods.delete(getPodKey(namespace, name)),
     refuse: (namespace, name, reason, at) => put(namespace, name, at, reason),
     readError(text, at) {
       const matched = [...text.matchAll(named)];

@@ -2,7 +2,7 @@ import type { FollowedCommand, ReportedProgress } from '../../domain/run/progres
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
 import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
-import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
+import { classifyUpgradeProblem, createEvictions, createUpgradeProblems } from './upgrade-problems.ts';
 import { addProblem, createUpgradeSteps, type Handlers, isTouched, type UpgradeParserState } from './upgrade-steps.ts';
 
 /** Assembles talosctl's lines into steps. */
@@ -17,7 +17,7 @@ interface UpgradeReading {
 
 /** Fails the step that an error points to. Most other errors leave open what happened to the node. */
 function failBy(state: UpgradeParserState, text: string, at: number): void {
-  const kind = problemKindOf(text);
+  const kind = classifyUpgradeProblem(text);
   if (kind === 'image' || /^error pulling upgrade image: /.test(text)) state.steps.fail('pull', at);
   else if (kind === 'drain') state.steps.fail('drain', at);
   else if (kind === 'uncordon') state.steps.fail('uncordon', at);

@@ -1,13 +1,13 @@
 import {
   type FollowedCommand,
   type Generation,
+  getProgressStepNames,
   type ProgressState,
   type ProgressStep,
   type StepName,
-  stepNamesOf,
 } from '../../domain/run/progress.ts';
 import type { UpgradeLine } from './upgrade-lines.ts';
-import { type Evictions, problemKindOf, type UpgradeProblems } from './upgrade-problems.ts';
+import { classifyUpgradeProblem, type Evictions, type UpgradeProblems } from './upgrade-problems.ts';
 
 /** This is more characters than fit on one line of the screen. */
 const maxStepTextLength = 300;
@@ -33,12 +33,12 @@ interface UpgradeSteps {
 
 /** `at` is the time at which the command, and so its first step, was started. */
 export function createUpgradeSteps(command: FollowedCommand, at: number): UpgradeSteps {
-  const order = stepNamesOf(command);
+  const order = getProgressStepNames(command);
   const steps = new Map<StepName, ProgressStep>(
     order.map((name) => [name, { name, state: 'waiting', words: null, startedAt: null, endedAt: null }]),
   );
-  const stateOf = (name: StepName): ProgressState | null => steps.get(name)?.state ?? null;
-  const isOpen = (name: StepName) => stateOf(name) === 'waiting' || stateOf(name) === 'running';
+  const getState = (name: StepName): ProgressState | null => steps.get(name)?.state ?? null;
+  const isOpen = (name: StepName) => getState(name) === 'waiting' || getState(name) === 'running';
 
   function change(name: StepName, changed: Partial<ProgressStep>): void {
     const step = steps.get(name);
@@ -49,13 +49,13 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
     // The uncordon proves nothing, because talosctl also does it after a failed drain or a lost node.
     if (name === 'uncordon') return;
     for (const earlier of order.slice(0, Math.max(0, order.indexOf(name)))) {
-      if (stateOf(earlier) === 'running') change(earlier, { state: 'done', endedAt: now });
-      else if (stateOf(earlier) === 'waiting') change(earlier, { state: 'not seen' });
+      if (getState(earlier) === 'running') change(earlier, { state: 'done', endedAt: now });
+      else if (getState(earlier) === 'waiting') change(earlier, { state: 'not seen' });
     }
   }
 
   function begin(name: StepName, now: number): void {
-    if (stateOf(name) !== 'waiting') return;
+    if (getState(name) !== 'waiting') return;
     endEarlier(name, now);
     change(name, { state: 'running', startedAt: now });
   }
@@ -76,23 +76,23 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
     },
     refute: (name, now) => change(name, { state: 'failed', endedAt: now }),
     say: (name, words) => change(name, { words: words.slice(0, maxStepTextLength) }),
-    running: () => order.findLast((name) => stateOf(name) === 'running') ?? null,
-    hasBegun: (name) => steps.has(name) && stateOf(name) !== 'waiting',
+    running: () => order.findLast((name) => getState(name) === 'running') ?? null,
+    hasBegun: (name) => steps.has(name) && getState(name) !== 'waiting',
     hasEnded: (name) => steps.has(name) && !isOpen(name),
     wordsOf: (name) => steps.get(name)?.words ?? null,
     close(now) {
       for (const name of order) {
-        if (stateOf(name) === 'running') change(name, { state: 'not seen', endedAt: now });
+        if (getState(name) === 'running') change(name, { state: 'not seen', endedAt: now });
       }
     },
     all: () => [...steps.values()],
   };
 }
 
-type LineOf<Kind extends UpgradeLine['kind']> = Extract<UpgradeLine, { readonly kind: Kind }>;
+type UpgradeLineOfKind<Kind extends UpgradeLine['kind']> = Extract<UpgradeLine, { readonly kind: Kind }>;
 
 export type Handlers<Kinds extends UpgradeLine['kind']> = {
-  readonly [Kind in Kinds]: (line: LineOf<Kind>, at: number) => void;
+  readonly [Kind in Kinds]: (line: UpgradeLineOfKind<Kind>, at: number) => void;
 };
 
 /** The line handlers accumulate their results in this mutable state. */
@@ -129,6 +129,6 @@ export function beginWith(state: UpgradeParserState, name: StepName, words: stri
 }
 
 export function addProblem(state: UpgradeParserState, text: string): void {
-  state.problems.add(problemKindOf(text), text, isTouched(state));
+  state.problems.add(classifyUpgradeProblem(text), text, isTouched(state));
   state.isErrorOpen = true;
 }

@@ -3,8 +3,8 @@ import { type ConfigurationParseError, readDocuments, yamlOptions } from './conf
 import { withPlainLines } from './editable-configuration.ts';
 import {
   applyEdits,
-  commentsOf,
   type EditedText,
+  findYamlComments,
   type HiddenValue,
   hasBrokenPlaceholder,
   type PlaceholderSecrets,
@@ -22,7 +22,7 @@ const quoted = (text: string): string =>
 /** This matches a NAME=value pair that needs no quotes. */
 const plainVariable = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
 
-const textOf = (secret: HiddenValue | undefined): string =>
+const getSecretText = (secret: HiddenValue | undefined): string =>
   typeof secret?.value === 'string' ? secret.value : (secret?.source ?? '');
 
 /** This matches text that can appear unchanged in a block scalar. */
@@ -33,7 +33,7 @@ function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
   const indent = /^\n*( *)/.exec(lines)?.[1] ?? '';
   let fits = true;
   const text = lines.replace(placeholders, (_, name: string) => {
-    const value = textOf(secrets.get(name));
+    const value = getSecretText(secrets.get(name));
     fits &&= fitsBlock.test(value);
     return value.replace(/\n(?!\n)/g, `\n${indent}`);
   });
@@ -41,7 +41,12 @@ function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
 }
 
 /** Returns the edit that rewrites a scalar with its secrets filled in. */
-function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, secrets: PlaceholderSecrets): TextEdit {
+function buildScalarEdit(
+  scalar: YAML.Scalar<string>,
+  text: string,
+  isInline: boolean,
+  secrets: PlaceholderSecrets,
+): TextEdit {
   const [start, end] = scalar.range ?? [0, 0];
   // A block's range includes its final line break, which must be preserved.
   const rest = text.slice(start, end).endsWith('\n') ? '\n' : '';
@@ -50,14 +55,14 @@ function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, se
   if (whole?.source != null) {
     // Inside brackets, these characters would end an unquoted value.
     const needsQuotes = isInline && /^[^"'].*[,[\]{}]/.test(whole.source);
-    return { start, end, text: `${needsQuotes ? quoted(textOf(whole)) : whole.source}${rest}` };
+    return { start, end, text: `${needsQuotes ? quoted(getSecretText(whole)) : whole.source}${rest}` };
   }
   if (scalar.type === 'BLOCK_LITERAL') {
     const first = text.indexOf('\n', start) + 1;
     const lines = blockLines(text.slice(first, end), secrets);
     if (lines !== null) return { start: first, end, text: lines };
   }
-  const value = scalar.value.replace(placeholders, (_, one: string) => textOf(secrets.get(one)));
+  const value = scalar.value.replace(placeholders, (_, one: string) => getSecretText(secrets.get(one)));
   return { start, end, text: `${plainVariable.test(value) ? value : quoted(value)}${rest}` };
 }
 
@@ -92,18 +97,18 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
         }
         if (scalar.value.search(placeholders) < 0) return undefined;
         const isInline = path.some((one) => YAML.isCollection(one) && one.flow === true);
-        edits.push(editOf(scalar as YAML.Scalar<string>, text, isInline, secrets));
+        edits.push(buildScalarEdit(scalar as YAML.Scalar<string>, text, isInline, secrets));
         return undefined;
       },
     });
     if (error) return error;
   }
-  const comments = commentsOf(text).map(({ start, end }) => ({
+  const comments = findYamlComments(text).map(({ start, end }) => ({
     start,
     end,
     text: text.slice(start, end).replace(placeholders, (whole, name: string) => {
       const secret = secrets.get(name);
-      return secret ? (secret.source ?? quoted(textOf(secret))) : whole;
+      return secret ? (secret.source ?? quoted(getSecretText(secret))) : whole;
     }),
   }));
   return applyEdits(text, [...edits, ...comments]);

@@ -33,15 +33,15 @@ export function withoutAliases(node: unknown, document: YAML.Document): unknown 
 
 /** Writes an alias's value on one line, so that it fits wherever the alias does. */
 export function aliasText(alias: YAML.Alias, document: YAML.Document): string {
-  const textOf = (node: unknown): string => {
-    if (YAML.isPair(node)) return `${textOf(node.key)}: ${textOf(node.value)}`;
-    if (YAML.isMap(node)) return `{${node.items.map(textOf).join(', ')}}`;
-    if (YAML.isSeq(node)) return `[${node.items.map(textOf).join(', ')}]`;
+  const format = (node: unknown): string => {
+    if (YAML.isPair(node)) return `${format(node.key)}: ${format(node.value)}`;
+    if (YAML.isMap(node)) return `{${node.items.map(format).join(', ')}}`;
+    if (YAML.isSeq(node)) return `[${node.items.map(format).join(', ')}]`;
     if (!YAML.isScalar(node)) return 'null';
     const text = String(node.value);
     // Numbers and booleans must stay unquoted.
     const isPlain = node.type === 'PLAIN' && /^[\w.+/~-]*$/.test(text);
     return isPlain ? text || 'null' : JSON.stringify(text);
   };
-  return textOf(withoutAliases(alias, document));
+  return format(withoutAliases(alias, document));
 }

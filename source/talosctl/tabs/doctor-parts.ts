@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { momentOf } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/age.ts';
 import type {
   KubeSpanPeer,
   MemoryAction,
@@ -27,14 +27,14 @@ const peer = z.object({ label: text, state: text, lastHandshakeTime: z.string().
 export const readKubeSpanPeers: ResourceReader<readonly KubeSpanPeer[]> = (resources) =>
   resources.map(({ spec }) => {
     const { label, state, lastHandshakeTime } = peer.parse(spec);
-    return { name: label, state, handshakeAt: momentOf(lastHandshakeTime) };
+    return { name: label, state, handshakeAt: parseTimestamp(lastHandshakeTime) };
   });
 
 const memoryAction = z.object({ processes: z.array(messageText).nullish() });
 
 export const readMemoryActions: ResourceReader<readonly MemoryAction[]> = (resources) =>
   resources.map(({ metadata, spec }) => ({
-    at: momentOf(metadata.created),
+    at: parseTimestamp(metadata.created),
     processes: memoryAction.parse(spec).processes ?? [],
   }));
 
@@ -43,7 +43,7 @@ const upstream = z.object({ healthy: z.union([z.boolean(), z.string()]), addr: t
 export const readNameServers: ResourceReader<readonly NameServer[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
     const { healthy, addr } = upstream.parse(spec);
-    return { address: addr, isHealthy: String(healthy) === 'true', changedAt: momentOf(metadata.updated) };
+    return { address: addr, isHealthy: String(healthy) === 'true', changedAt: parseTimestamp(metadata.updated) };
   });
 
 const linkSpec = z.object({ name: text, logical: z.boolean().nullish(), layer: text.nullish() });
@@ -94,7 +94,7 @@ export const parseLogLines: Parser<readonly string[]> = (stdout, requested, answ
 export const parseConfigurationDates: Parser<number | null> = (stdout, requested) => {
   const entries = [...stdout.matchAll(/^(\S+)\n"?([^"\n]+)"?$/gm)].map(([, node, at]) => ({
     node,
-    value: momentOf(at),
+    value: parseTimestamp(at),
   }));
   const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const values = new Map([...byNode].map(([node, [at = null]]) => [node, at]));
@@ -118,7 +118,7 @@ const parseServiceHistories: Parser<ServiceHistory> = (stdout, requested, _, now
 /** Only the date is printed, because the configuration has secrets. */
 const configurationDate = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
-const logOf = (service: string, lines: number) =>
+const createLogPart = (service: string, lines: number) =>
   readPart(proxied(['logs', service, '--tail', String(lines)], parseLogLines));
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
@@ -138,8 +138,8 @@ export const doctorParts = {
     fan: 'sequential',
     parse: parseConfigurationDates,
   }),
-  etcdLog: logOf('etcd', 200),
-  kubeletLog: logOf('kubelet', 50),
+  etcdLog: createLogPart('etcd', 200),
+  kubeletLog: createLogPart('kubelet', 50),
   /** These two parts take a service ID. */
   serviceLog: readPart(([id = '']) => proxied(['logs', id, ...evidenceTailFlags], parseLogLines)),
   serviceHistory: readPart(([id = '']) => proxied(['service', id], parseServiceHistories)),

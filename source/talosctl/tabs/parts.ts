@@ -103,11 +103,11 @@ const usageHoldsMs = 60 * 60_000;
  * Talos measures depth by counting slashes, so the entries of `/` have the same depth as `/` itself (DiskUsage in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
-const levelsOf = (path: string): string => String(path === '/' ? usageLevels - 1 : usageLevels);
+const getUsageDepth = (path: string): string => String(path === '/' ? usageLevels - 1 : usageLevels);
 
 const fileParts = {
   list: readPart(([path = '/']) => proxied(['list', '-l', path], parseFolder)),
-  usage: readPart(([path = '/']) => proxied(['usage', '-d', levelsOf(path), path], parseUsage), {
+  usage: readPart(([path = '/']) => proxied(['usage', '-d', getUsageDepth(path), path], parseUsage), {
     holdsMs: usageHoldsMs,
     timeoutMs: usageTimeoutMs,
   }),
@@ -218,7 +218,7 @@ const securityParts = {
   securityState: readPart(resource('securitystate', security.readSecurity)),
   kernelProtection: readPart(resource('cmdline', security.readKernelProtection), { since: '1.11' }),
   /** Reading a file needs os:admin. */
-  kernelProtectionFile: readPart(proxied(['read', '/proc/cmdline'], wholeText(security.kernelProtectionOf)), {
+  kernelProtectionFile: readPart(proxied(['read', '/proc/cmdline'], wholeText(security.parseKernelProtection)), {
     before: '1.11',
   }),
   encryption: readPart(resource('volumestatus', security.readEncryption, 'null-when-none'), { since: '1.8' }),
@@ -283,18 +283,18 @@ export interface WantedPart {
   readonly words: readonly string[];
 }
 
-export function partOf(name: PartName): Part<unknown> {
+export function getPart(name: PartName): Part<unknown> {
   return parts[name];
 }
 
-export function limitsOf(name: PartName): { readonly timeoutMs?: number } {
-  const part = partOf(name);
+export function getPartTimeout(name: PartName): { readonly timeoutMs?: number } {
+  const part = getPart(name);
   return part.kind === 'read' && part.timeoutMs !== undefined ? { timeoutMs: part.timeoutMs } : {};
 }
 
 /** Returns the part's talosctl command without the target and identity flags. */
-export function commandOf({ part, words: args }: WantedPart): readonly string[] {
-  const own = partOf(part);
+export function getPartCommand({ part, words: args }: WantedPart): readonly string[] {
+  const own = getPart(part);
   return own.kind === 'stream' ? own.command(args) : own.reader(own.kind === 'each' ? ['PID'] : args).command;
 }
 
@@ -327,7 +327,7 @@ export function createPartsClient({ read }: PartsClientOptions): PartsClient {
 
   return {
     async readPart({ part, words: args }, nodes, via) {
-      const own = partOf(part);
+      const own = getPart(part);
       if (own.kind === 'stream') throw new Error(`${part} is a stream`);
       return part === 'timeCheck' ? checkTime(nodes, via) : read(own.reader(args), nodes, via);
     },

@@ -60,7 +60,7 @@ function within(outer: Clip, { x1 = min, x2 = max, y1 = min, y2 = max }: Partial
 const sgr = /\x1b\[([\d;]*)m/g;
 
 /** Each returned line starts in the style in which the previous one ended. */
-function linesOf(text: string): readonly string[] {
+function splitStyledLines(text: string): readonly string[] {
   if (!text.includes('\n')) return [text];
   let style: Style = '';
   return text.split('\n').map((line) => {
@@ -73,7 +73,7 @@ function linesOf(text: string): readonly string[] {
 /** Lines outside the clip are skipped. */
 function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: Clip): void {
   if (clip.x1 >= clip.x2) return;
-  for (const [index, line] of linesOf(text).entries()) {
+  for (const [index, line] of splitStyledLines(text).entries()) {
     const row = rows[y + index];
     if (!row || line === '' || y + index < clip.y1 || y + index >= clip.y2) continue;
     const styled = transformers.reduce((before, transform) => transform(before, index), line);
@@ -82,7 +82,7 @@ function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: 
   }
 }
 
-function rowsOf({ operations, height }: InkOutput): readonly Row[] {
+function collectRows({ operations, height }: InkOutput): readonly Row[] {
   const rows = Array.from({ length: height }, (): Row => ({ key: '', pieces: [] }));
   const clips = [everywhere];
   for (const operation of operations) {
@@ -117,7 +117,7 @@ export function keepRows(Output: InkOutputClass): void {
     const { width } = this;
     if (madeFor !== width || made.size > maxCachedRows) made.clear();
     madeFor = width;
-    const texts = rowsOf(this).map(({ key, pieces }) => {
+    const texts = collectRows(this).map(({ key, pieces }) => {
       const text = made.get(key) ?? plainRow(pieces, width) ?? byInk(pieces, width);
       made.set(key, text);
       return text;

@@ -62,7 +62,7 @@ function parseStyle(parameters: string): ParsedStyle {
   return parsed;
 }
 
-function styleOf({ attributes: on, foreground, background }: ParsedStyle): Style {
+function serializeStyle({ attributes: on, foreground, background }: ParsedStyle): Style {
   const parameters = attributes.flatMap(([parameter]) => (on.has(parameter) ? [parameter] : []));
   return [...parameters, foreground, background].filter((one) => one !== '').join(';');
 }
@@ -82,7 +82,7 @@ function remembered(make: (first: string, second: string) => string): (first: st
 }
 
 /** Returns the style that is in effect after `CSI parameters m`. */
-export const withSgr = remembered((style, parameters) => styleOf(parseStyle(`${style};${parameters}`)));
+export const withSgr = remembered((style, parameters) => serializeStyle(parseStyle(`${style};${parameters}`)));
 
 const blank = remembered((style) => {
   const { attributes: on, background } = parseStyle(style);

@@ -80,7 +80,7 @@ export function createPainter(options: PainterOptions): Painter {
       return;
     }
     isNew = false;
-    const next = frameOf(rows, stdout, shown, theme);
+    const next = buildFrame(rows, stdout, shown, theme);
     const bytes = changesTo(next, shown);
     shown = next;
     if (bytes === '') return;
@@ -144,14 +144,14 @@ export function createPainter(options: PainterOptions): Painter {
 }
 
 /** Fits Ink's rows to the terminal's current size. Unchanged rows are not parsed again. */
-function frameOf(rows: readonly string[], size: Size, shown: Frame | null, theme: Theme): Frame {
+function buildFrame(rows: readonly string[], size: Size, shown: Frame | null, theme: Theme): Frame {
   const { columns } = size;
   const known = shown?.columns === columns ? shown.lines : [];
-  const lineOf = (text: string, row: number): PaintedLine => {
+  const getLine = (text: string, row: number): PaintedLine => {
     const before = known[row];
     return before?.text === text ? before : readPaintedLine(text, columns, theme);
   };
-  return { columns, lines: Array.from({ length: size.rows }, (_, row) => lineOf(rows[row] ?? '', row)) };
+  return { columns, lines: Array.from({ length: size.rows }, (_, row) => getLine(rows[row] ?? '', row)) };
 }
 
 function changesTo(next: Frame, shown: Frame | null): string {

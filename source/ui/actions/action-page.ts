@@ -10,7 +10,7 @@ import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confir
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { keyLines } from '../text/key-lines.ts';
-import { blank, hanging, type Line, lineOf, span, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
 import { wheelAt } from '../text/progress.ts';
 import {
   type ActionStepStatus,
@@ -20,12 +20,12 @@ import {
   capital,
   describeActionProgress,
   getActionStepStatus,
+  listActionSteps,
   logOfStep,
   openRequest,
   type StepAt,
   stepAtCursor,
   stepAtTurn,
-  stepsOf,
 } from './action-view.ts';
 import { leaveAction, skipStep } from './commands.ts';
 
@@ -51,16 +51,16 @@ function progressMessageLines({ at, columns }: DetailsInput, sign: string, tone:
 function exactly({ screen, at, columns }: DetailsInput, before: string): readonly Line[] {
   const { command, instead }: ActionStep = at.step;
   const text = command ? screen.upgrade.shown(command) : instead;
-  if (text === null) return [lineOf(' no command, because no endpoint reaches this node', 'dim')];
+  if (text === null) return [toLine(' no command, because no endpoint reaches this node', 'dim')];
   const how = command ? ':' : ' through the Kubernetes API; same as:';
-  return [lineOf(` ${before}${how}`, 'dim'), ...exactCommandLines(text, columns)];
+  return [toLine(` ${before}${how}`, 'dim'), ...exactCommandLines(text, columns)];
 }
 
 function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
   if (screen.cluster().readOnly) return [];
   return [
     blank,
-    lineOf(' What you can do:', 'bold'),
+    toLine(' What you can do:', 'bold'),
     ...keyLines(userKey('retry', 'r'), 'retry; checks and asks again', columns),
     ...(skipStep.unavailable(screen) === null ? keyLines(userKey('skip', 's'), 'skip this one', columns) : []),
     ...(logOfStep(screen) === null ? [] : keyLines(userKey('service-log', 'l'), 'open the log', columns)),
@@ -81,7 +81,7 @@ function refusedLines(input: DetailsInput): readonly Line[] {
 
 const lines: Readonly<Record<ActionStepStatus, (input: DetailsInput) => readonly Line[]>> = {
   waiting: (input) => [
-    lineOf(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
+    toLine(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
     ...items(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
     ...doesLines(input),
     ...warningLines(input),
@@ -89,7 +89,7 @@ const lines: Readonly<Record<ActionStepStatus, (input: DetailsInput) => readonly
   ],
   checking: (input) => [
     ...(input.at.progress.words === null
-      ? [lineOf(' … refreshing the cluster before asking')]
+      ? [toLine(' … refreshing the cluster before asking')]
       : progressMessageLines(input, '…', 'plain')),
     ...doesLines(input),
   ],
@@ -110,7 +110,7 @@ const lines: Readonly<Record<ActionStepStatus, (input: DetailsInput) => readonly
   ],
   refused: refusedLines,
   skipped: (input) => [
-    lineOf(' – skipped, nothing changed'),
+    toLine(' – skipped, nothing changed'),
     ...progressMessageLines(input, '•', 'plain'),
     ...exactly(input, 'Would have run'),
   ],
@@ -128,7 +128,7 @@ function isTicking(screen: Screen): boolean {
   return state !== null && (isActionInProgress(state) || stepAtTurn(state)?.progress.state === 'checking');
 }
 
-const nowOf = (screen: Screen): number => (isTicking(screen) ? screen.now() : screen.cluster().clock);
+const getDisplayTime = (screen: Screen): number => (isTicking(screen) ? screen.now() : screen.cluster().clock);
 
 function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: number): string {
   const end = endedAt ?? (state === 'working' || state === 'watching' ? now : null);
@@ -136,7 +136,7 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
 }
 
 /** With several steps, each row also shows its last event. A single step's event is in the details below. */
-function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
+function stepRows(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
   const statusWidth = width(steps.map((at) => actionStatusLabels[getActionStepStatus(at)]));
@@ -163,12 +163,12 @@ function getStepQuestion(state: ActionState | null): ConfirmQuestion | null {
 /** These lines show the question or the available keys, and never scroll. */
 function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
   const turn = stepAtTurn(state);
-  if (!turn) return [lineOf(' Enter goes back.', 'dim')];
+  if (!turn) return [toLine(' Enter goes back.', 'dim')];
   const status = getActionStepStatus(turn);
-  if (screen.cluster().readOnly) return [lineOf(' this context is read-only', 'warning')];
+  if (screen.cluster().readOnly) return [toLine(' this context is read-only', 'warning')];
   const isOnly = state.plan.steps.length === 1;
   if (status === 'refused' || status === 'failed') {
-    if (isOnly) return [lineOf(' Esc goes back.', 'dim')];
+    if (isOnly) return [toLine(' Esc goes back.', 'dim')];
     const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Esc cancels the rest`;
     return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
@@ -176,13 +176,13 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
     const escapeHint = isActionInProgress(state)
       ? 'goes back; the action continues'
       : 'cancels; nothing has started yet';
-    return [lineOf(` Esc ${escapeHint}.`, 'dim')];
+    return [toLine(` Esc ${escapeHint}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;
   const asked = getStepQuestion(state);
-  if (!asked || question === null || isHeld) return [lineOf(' … preparing the question', 'dim')];
+  if (!asked || question === null || isHeld) return [toLine(' … preparing the question', 'dim')];
   const isOpen = pageView(screen, 'action').field !== null;
-  if (isOnly && isOpen) return [lineOf(' Confirm below, or press Esc twice to cancel.')];
+  if (isOnly && isOpen) return [toLine(' Confirm below, or press Esc twice to cancel.')];
   const hint = confirmHint(asked, isOpen, 'skip');
   return hanging(' ', isOnly ? hint : `${turn.step.name}: ${hint}`, columns, 'bold');
 }
@@ -192,20 +192,20 @@ function content(screen: Screen, columns: number): PageContent {
   const at = stepAtCursor(screen);
   if (!state || !at) {
     return {
-      head: [lineOf(' No action', 'bold')],
+      head: [toLine(' No action', 'bold')],
       rows: [],
       keys: [],
       title: '',
-      details: [lineOf(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`)],
+      details: [toLine(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`)],
     };
   }
-  const steps = stepsOf(state);
+  const steps = listActionSteps(state);
   // With a single step, its row already shows the request's status.
   const status = steps.length === 1 ? [] : [describeActionProgress(state)];
   const title = [capital(state.plan.title), clusterTitle(screen), ...status].join(' · ');
   return {
-    head: [lineOf(` ${title}`, 'bold'), ...nextLine(screen, state, columns)],
-    rows: rowsOf(steps, nowOf(screen)),
+    head: [toLine(` ${title}`, 'bold'), ...nextLine(screen, state, columns)],
+    rows: stepRows(steps, getDisplayTime(screen)),
     keys: steps.map(({ step }) => step.key),
     initial: at.step.key,
     title: at.step.name,

@@ -3,7 +3,7 @@ import type { ActionProgress, ActionState, ActionStep } from '../../domain/actio
 import type { ActionsSource } from '../core/data-sources.ts';
 import { initialPageView, type PageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { focusOf, type ViewStore } from '../core/view-state.ts';
+import { getFocus, type ViewStore } from '../core/view-state.ts';
 import { pageView } from '../pages/commands.ts';
 import type { AskingPage } from '../pages/silence.ts';
 import type { Tone } from '../text/lines.ts';
@@ -14,7 +14,7 @@ export interface StepAt {
   readonly index: number;
 }
 
-export function stepsOf({ plan, progress }: ActionState): readonly StepAt[] {
+export function listActionSteps({ plan, progress }: ActionState): readonly StepAt[] {
   return plan.steps.flatMap((step, index) => {
     const own = progress[index];
     return own ? { step, progress: own, index } : [];
@@ -23,7 +23,7 @@ export function stepsOf({ plan, progress }: ActionState): readonly StepAt[] {
 
 /** Returns undefined once all steps are done or cancelled. */
 export function stepAtTurn(state: ActionState): StepAt | undefined {
-  return state.isOver && !isActionInProgress(state) ? undefined : stepsOf(state)[state.at];
+  return state.isOver && !isActionInProgress(state) ? undefined : listActionSteps(state)[state.at];
 }
 
 export function openRequest(screen: Screen): ActionState | null {
@@ -39,7 +39,7 @@ function getQuestionTicket(state: ActionState | null): number | null {
 export function stepAtCursor(screen: Screen): StepAt | undefined {
   const state = screen.sources.actions.getState();
   if (!state) return undefined;
-  const steps = stepsOf(state);
+  const steps = listActionSteps(state);
   const { cursor } = pageView(screen, 'action');
   return steps.find(({ step }) => step.key === cursor) ?? stepAtTurn(state) ?? steps.at(-1);
 }
@@ -107,7 +107,7 @@ export const capital = (text: string): string => text.slice(0, 1).toUpperCase() 
 /** Returns a summary such as "2 done, 1 failed, 1 skipped". */
 function describeOutcomes(state: ActionState): string {
   const counts = new Map<string, number>();
-  for (const at of stepsOf(state)) {
+  for (const at of listActionSteps(state)) {
     const how = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
     counts.set(how, (counts.get(how) ?? 0) + 1);
   }
@@ -116,7 +116,7 @@ function describeOutcomes(state: ActionState): string {
 
 /** Returns the status for the page title, e.g. "1 of 2 · waiting for confirmation" or "done". */
 export function describeActionProgress(state: ActionState): string {
-  const all = stepsOf(state);
+  const all = listActionSteps(state);
   const turn = stepAtTurn(state);
   if (turn) {
     const place = all.length > 1 ? `${turn.index + 1} of ${all.length} · ` : '';
@@ -141,8 +141,8 @@ export function actionSilencePage(
   actions: Pick<ActionsSource, 'getState'>,
   openField: () => void,
 ): AskingPage {
-  const pageOf = (): PageView => view.getState().pageViews.action ?? initialPageView;
-  const isHere = (): boolean => focusOf(view.getState()) === 'action';
+  const getPageView = (): PageView => view.getState().pageViews.action ?? initialPageView;
+  const isHere = (): boolean => getFocus(view.getState()) === 'action';
 
   function changePage(change: Partial<PageView>, note?: string): void {
     view.setState(({ pageViews, note: before }) => ({
@@ -155,7 +155,7 @@ export function actionSilencePage(
     question: () => (isHere() ? getQuestionTicket(actions.getState()) : null),
     asked: () => view.getState().action,
     isTypedForNothing: (question) => {
-      const { field } = pageOf();
+      const { field } = getPageView();
       return field !== null && field.ticket !== question;
     },
     isHere,

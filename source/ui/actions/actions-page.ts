@@ -7,7 +7,7 @@ import type { Focus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
 import { changePage, closePage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, lineOf, span } from '../text/lines.ts';
+import { hanging, type Line, labelled, span, toLine } from '../text/lines.ts';
 import { capital } from './action-view.ts';
 import { targetServices } from './commands.ts';
 import { targetNodes } from './marks.ts';
@@ -213,9 +213,9 @@ interface Action {
   readonly blocker: string | null;
 }
 
-const idOf = ({ entry: { focus, key } }: Action): string => `${focus} ${key}`;
+const getActionId = ({ entry: { focus, key } }: Action): string => `${focus} ${key}`;
 
-function actionsOf(screen: Screen): readonly Action[] {
+function listBoundActions(screen: Screen): readonly Action[] {
   return catalogue.flatMap((entry) => {
     const binding = screen.bindingOf(entry.key, entry.focus);
     if (!binding) return [];
@@ -227,9 +227,9 @@ function actionsOf(screen: Screen): readonly Action[] {
 
 function actionAtCursor(screen: Screen): Action | undefined {
   const { cursor } = pageView(screen, 'actions');
-  const actions = actionsOf(screen);
+  const actions = listBoundActions(screen);
   return (
-    actions.find((action) => idOf(action) === cursor) ??
+    actions.find((action) => getActionId(action) === cursor) ??
     // Pressing Enter on the initial selection must not start a change.
     actions.find(({ blocker, entry }) => blocker === null && entry.group !== 'service') ??
     actions[0]
@@ -251,9 +251,9 @@ export function doAtCursor(screen: Screen): void {
 
 /** Returns false if no action in the list has this key. */
 export function pressAction(screen: Screen, key: Key): boolean {
-  const meant = actionsOf(screen).find((action) => action.key === key);
+  const meant = listBoundActions(screen).find((action) => action.key === key);
   if (!meant) return false;
-  changePage(screen, 'actions', { cursor: idOf(meant) });
+  changePage(screen, 'actions', { cursor: getActionId(meant) });
   if (meant.blocker === null) doAtCursor(screen);
   return true;
 }
@@ -284,7 +284,7 @@ function targetsText(screen: Screen): string {
   return listed === '' ? count : `${count}: ${listed}`;
 }
 
-function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
+function actionRows(screen: Screen, actions: readonly Action[]): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const titles = actions.map(({ entry }) => entry.title(screen));
   const titleWidth = width(titles);
@@ -302,7 +302,7 @@ function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
   });
 }
 
-function detailsOf(screen: Screen, { entry, binding, blocker }: Action, columns: number): readonly Line[] {
+function actionDetailLines(screen: Screen, { entry, binding, blocker }: Action, columns: number): readonly Line[] {
   return [
     ...(blocker === null ? [] : hanging(' – ', `not now: ${blocker}`, columns, 'warning')),
     ...hanging(' ', `${capital(binding.description)}.`, columns),
@@ -312,16 +312,16 @@ function detailsOf(screen: Screen, { entry, binding, blocker }: Action, columns:
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const actions = actionsOf(screen);
+  const actions = listBoundActions(screen);
   const action = actionAtCursor(screen);
   const title = ['Actions', clusterTitle(screen), targetsText(screen)].join(' · ');
   return {
-    head: [lineOf(` ${title}`, 'bold')],
-    rows: rowsOf(screen, actions),
-    keys: actions.map(idOf),
-    ...(action && { initial: idOf(action) }),
+    head: [toLine(` ${title}`, 'bold')],
+    rows: actionRows(screen, actions),
+    keys: actions.map(getActionId),
+    ...(action && { initial: getActionId(action) }),
     title: action ? action.entry.title(screen) : '',
-    details: action ? detailsOf(screen, action, columns) : [],
+    details: action ? actionDetailLines(screen, action, columns) : [],
   };
 }
 

@@ -11,7 +11,7 @@ import { changePage, openPage, openPageField } from '../pages/commands.ts';
 import { readOnly } from '../pages/upgrade-view.ts';
 import { showTabLog } from '../tabs/commands.ts';
 import { sheetRowAtCursor } from '../tabs/tab-state.ts';
-import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
+import { listActionSteps, logOfStep, openRequest, stepAtCursor, stepAtTurn } from './action-view.ts';
 import { serviceAtCursor, targetNodes } from './marks.ts';
 
 export function findRunningActionBlocker(screen: Screen): string | null {
@@ -122,9 +122,10 @@ export function leaveAction(screen: Screen): void {
     screen.showNote(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
     return;
   }
-  const left = turn ? stepsOf(state).length - turn.index - Number(turn.progress.state === 'failed') : 0;
+  const left = turn ? listActionSteps(state).length - turn.index - Number(turn.progress.state === 'failed') : 0;
   actions.close();
-  if (left > 0) screen.showNote(`${state.plan.title}: canceled, ${left} of ${stepsOf(state).length} not started`);
+  if (left > 0)
+    screen.showNote(`${state.plan.title}: canceled, ${left} of ${listActionSteps(state).length} not started`);
 }
 
 /** Returns the marked services, or else the selected one. */

@@ -10,7 +10,7 @@ import { openPage, openPageField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, statusGlyphs, toLine } from '../text/lines.ts';
 
 /** The renewal key only works in these panes, although the header shows the expiry date everywhere. */
 const hasKey = (focus: Focus): boolean => focus === 'table' || focus === 'services';
@@ -58,7 +58,7 @@ export function findRenewalBlocker(screen: Screen): string | null {
   return certificate.command() === null ? 'no control plane responds' : null;
 }
 
-const confirmationOf = (screen: Screen): string => (screen.cluster().production ? nameOfCluster(screen) : 'y');
+const getConfirmationWord = (screen: Screen): string => (screen.cluster().production ? nameOfCluster(screen) : 'y');
 
 function openConfirm(screen: Screen): void {
   openPageField(screen, 'certificate', 'confirm');
@@ -74,11 +74,11 @@ export function openCertificatePage(screen: Screen): void {
 
 function validityLine(screen: Screen): Line {
   const { certificateNotAfter: notAfter, clock } = screen.cluster();
-  if (notAfter === null) return lineOf(' expiry date unknown', 'warning');
+  if (notAfter === null) return toLine(' expiry date unknown', 'warning');
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return isExpired(screen)
-    ? lineOf(` expired on ${day}: no node responds to it`, 'blocked')
-    : lineOf(
+    ? toLine(` expired on ${day}: no node responds to it`, 'blocked')
+    : toLine(
         ` valid until ${day} (${validityText(notAfter, clock)})`,
         certificateText(notAfter, clock) === null ? 'plain' : 'warning',
       );
@@ -99,7 +99,7 @@ function questionLines(screen: Screen, columns: number): readonly Line[] {
   const blocker = findRenewalBlocker(screen);
   const commands = shownLines(screen, columns);
   return [
-    ...(commands.length === 0 ? [] : [lineOf(' Will run:', 'dim'), ...commands, blank]),
+    ...(commands.length === 0 ? [] : [toLine(' Will run:', 'dim'), ...commands, blank]),
     ...[
       'A control plane creates a certificate with the same roles, valid for a year.',
       `${newFile} is a private temporary file.`,
@@ -110,10 +110,10 @@ function questionLines(screen: Screen, columns: number): readonly Line[] {
   ];
 }
 
-function detailsOf(screen: Screen, columns: number): readonly Line[] {
+function certificateDetailLines(screen: Screen, columns: number): readonly Line[] {
   const { certificate } = screen.sources;
   const state = certificate.getState();
-  if (state.kind === 'running') return [lineOf(` ${statusGlyphs.reading} renewing it`, 'reading')];
+  if (state.kind === 'running') return [toLine(` ${statusGlyphs.reading} renewing it`, 'reading')];
   if (state.kind === 'done') {
     const kept = state.backup === null ? '' : ` The old file is ${sanitizeLine(state.backup)}.`;
     const text = `Renewed in ${sanitizeLine(certificate.file)}. The live view uses it within seconds.${kept}`;
@@ -133,12 +133,12 @@ function detailsOf(screen: Screen, columns: number): readonly Line[] {
 
 function content(screen: Screen, columns: number): PageContent {
   return {
-    head: [lineOf(` Client certificate · ${clusterTitle(screen)}`, 'bold'), validityLine(screen)],
+    head: [toLine(` Client certificate · ${clusterTitle(screen)}`, 'bold'), validityLine(screen)],
     gapAfter: 2,
     rows: [],
     keys: [],
     title: isExpired(screen) ? 'create a new talosconfig' : 'renew it',
-    details: detailsOf(screen, columns),
+    details: certificateDetailLines(screen, columns),
   };
 }
 
@@ -146,7 +146,7 @@ function content(screen: Screen, columns: number): PageContent {
 export const certificatePage: PageDefinition = {
   content,
   field: confirmField('certificate', {
-    ask: (screen) => ({ word: confirmationOf(screen), purpose: 'renew the certificate' }),
+    ask: (screen) => ({ word: getConfirmationWord(screen), purpose: 'renew the certificate' }),
     confirmed: (screen) => findRenewalBlocker(screen) ?? screen.sources.certificate.renew(),
   }),
 };

@@ -2,7 +2,7 @@ import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { userKey } from '../../domain/own-keys.ts';
 import type { LayoutContent } from '../format/layout.ts';
-import { shareOf, windowAround } from '../format/layout.ts';
+import { layoutListPage, windowAround } from '../format/layout.ts';
 import { blank, type Line } from '../text/lines.ts';
 import { Lines, LineText, Rule } from './lines.tsx';
 import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from './mouse-areas.tsx';
@@ -10,7 +10,7 @@ import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from './mouse-a
 const marks = { cursor: ' ▸ ', other: '   ' } as const;
 
 /** Returns a title such as "intel · rows 1–9 of 21 · d: the rest". */
-function titleOf(content: LayoutContent, rows: string, details: string): string {
+function formatDetailsTitle(content: LayoutContent, rows: string, details: string): string {
   const part = rows === '' ? '' : `rows ${rows}`;
   return [content.title, part, details].filter(Boolean).join(' · ');
 }
@@ -32,7 +32,7 @@ interface ListPageProps {
 /** Shows a list with the details of its selected row, or only text if there are no rows. */
 export function ListPage({ content, first, scrolled, columns, rows }: ListPageProps): ReactElement {
   const previousTop = useRef(0);
-  const share = shareOf(content, rows - (first ? 1 : 0));
+  const share = layoutListPage(content, rows - (first ? 1 : 0));
   const isText = content.rows.length === 0;
   const heights = content.rows.map(() => 1);
   const { top, end } = windowAround(heights, content.cursor, previousTop.current, share.rows);
@@ -73,7 +73,10 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
         </Box>
       )}
       {share.hasTitle ? (
-        <Rule title={titleOf(content, isText ? '' : span(top, end, content.rows.length), rest)} columns={columns} />
+        <Rule
+          title={formatDetailsTitle(content, isText ? '' : span(top, end, content.rows.length), rest)}
+          columns={columns}
+        />
       ) : null}
       <Lines lines={content.details.slice(from, to)} />
     </Box>

@@ -62,7 +62,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
   return `${errorMark} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 
-function tipOf(state: ClusterState): string | null {
+function tipNotice(state: ClusterState): string | null {
   const incomplete = selectIncompleteReason(state);
   if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
   if (!selectIsVirtual(state)) return null;
@@ -75,7 +75,7 @@ function tipOf(state: ClusterState): string | null {
  * @param outageText - set while our own run has taken down the only control plane, or our restore has stopped etcd
  * @param isPlanned - true if a run has taken a node down and nothing else is wrong
  */
-export function noticeOf(
+export function pickClusterNotice(
   state: ClusterState,
   warnings: readonly string[],
   unfinished: string | null,
@@ -95,7 +95,7 @@ export function noticeOf(
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
   const unwell = otherProblem(state, isPlanned ? null : hiddenBy);
   if (unwell !== null) return unwell;
-  return warnings[0] ? `! ${warnings[0]}` : tipOf(state);
+  return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
 }
 
 /** Errors are wrapped and shown in full, while other notices get one line. */

@@ -51,12 +51,12 @@ export function openFaults({ faults, view }: Screen, address: string): void {
     ...featuredFaults.flatMap((name) => all.filter((fault) => fault.name === name)),
     ...all.filter(({ name, active }) => active && !featuredFaults.includes(name)),
   ];
-  view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsOf: address });
+  view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsNodeAddress: address });
 }
 
 /** Everything is refreshed afterwards to show the fault's effect. */
 export function switchFault(screen: Screen): void {
-  const { faults, faultIndex, faultsOf: address } = screen.view.getState();
+  const { faults, faultIndex, faultsNodeAddress: address } = screen.view.getState();
   const fault = faults[faultIndex];
   if (!screen.faults || !fault) return;
   screen.faults.toggle(fault.name, address);

@@ -123,11 +123,11 @@ export interface LogChoice {
 }
 
 /** Returns the number of screen rows that a line takes, which is at least one. */
-export type HeightOf = (place: LinePlace) => number;
+export type LineHeightGetter = (place: LinePlace) => number;
 
 export interface WindowSize {
   readonly rows: number;
-  readonly heightOf: HeightOf;
+  readonly heightOf: LineHeightGetter;
   /** The key changes whenever the line heights may have changed. */
   readonly key: string;
 }

@@ -1,10 +1,10 @@
-import { countServices, formatServiceState, lastEventOf } from '../../domain/health.ts';
-import { errorOf, isNotAllowed } from '../../domain/loaded.ts';
+import { countServices, formatLastEvent, formatServiceState } from '../../domain/health.ts';
+import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { toWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
-import { type Line, lineOf, span } from '../text/lines.ts';
+import { type Line, span, toLine } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 
 /** `over` means that the service has finished or is not needed on this node. */
@@ -52,9 +52,9 @@ export function stateLine(service: Service, columns: number): Line {
   const state = `${glyphs[status]} ${formatServiceState(service)}${health}`;
   // The event of a running service only says that it has started, or has passed its health check.
   const isNews = status === 'down' || (columns >= roomForEvents && status === 'over');
-  const event = isNews ? lastEventOf(service) : '';
+  const event = isNews ? formatLastEvent(service) : '';
   const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
-  if (status === 'down') return lineOf(text, 'warning');
+  if (status === 'down') return toLine(text, 'warning');
   return [
     span(text.slice(0, 1), status === 'up' ? 'passed' : 'dim'),
     span(text.slice(1, state.length)),
@@ -74,7 +74,7 @@ export function servicesNotice({ contact, facts }: NodeRecord): string | null {
     return isKnown ? `${since}; last known state` : since;
   }
   if (isNotAllowed(services)) return 'not allowed: this talosconfig’s role cannot read services';
-  const error = errorOf(services);
+  const error = getLoadError(services);
   if (error && services.status === 'stale') {
     return `not refreshed since ${clockTime(services.at)}: ${error.message}`;
   }

@@ -3,7 +3,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
-import { addressesOf, shownNodes } from '../format/rows.ts';
+import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
 import type { LogReader } from './log-view.ts';
 import type { Screen } from './screen.ts';
 import { cursorIndex, type ViewState, type ViewStore } from './view-state.ts';
@@ -68,7 +68,7 @@ export function useSelectedNode(): NodeRecord | undefined {
   const sort = useView((view) => view.sort);
   const selected = useView((view) => view.selected);
   const shown = shownNodes(nodes, { filter, sort });
-  return shown[cursorIndex(addressesOf(shown), selected)];
+  return shown[cursorIndex(selectNodeAddresses(shown), selected)];
 }
 
 /** Returns the data read for a plan, and re-renders the component when more arrives. */

@@ -60,7 +60,7 @@ export interface ViewState {
   readonly faults: readonly FaultLine[];
   readonly faultIndex: number;
   /** The dialog stays on this node even if the table changes beneath it. */
-  readonly faultsOf: string;
+  readonly faultsNodeAddress: string;
   readonly rehearsal: RehearsalView;
   readonly upgrade: UpgradeView;
   /** The top page is last. Pages cover the node list, and a dialog covers the pages. */
@@ -106,7 +106,7 @@ export const initialView: ViewState = {
   note: null,
   faults: [],
   faultIndex: 0,
-  faultsOf: '',
+  faultsNodeAddress: '',
   rehearsal: initialRehearsal,
   upgrade: initialUpgradeView,
   pages: [],
@@ -130,7 +130,7 @@ export function createViewStore(): ViewStore {
 /** One part receives the keys at a time, unless a text field is open. `logs` is the full-screen log. */
 export type Focus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
 
-export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
+export function getFocus({ dialog, pane, log, pages }: ViewState): Focus {
   const page = pages.at(-1);
   if (dialog === 'none' && page !== undefined) return page;
   if (dialog === 'none') return pane === 'log' && log.isFull ? 'logs' : pane;
@@ -138,7 +138,7 @@ export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
 }
 
 /** Returns true if no page or dialog covers the first screen. */
-export const isFirstScreen = (view: ViewState): boolean => panes.some((pane) => pane === focusOf(view));
+export const isFirstScreen = (view: ViewState): boolean => panes.some((pane) => pane === getFocus(view));
 
 /** Falls back to the first row if the selected id is not in the list. */
 export function cursorIndex(ids: readonly string[], selected: string | null): number {

@@ -8,14 +8,14 @@ import {
   describeFaultTolerance,
   endpointUrl,
 } from '../../domain/deploy/choices.ts';
-import { type ChoiceProblem, problemsOf } from '../../domain/deploy/problems.ts';
+import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/problems.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { hanging, type Line } from '../text/lines.ts';
-import { deployOf, newsLines } from './deploy-view.ts';
+import { getDeploySession, newsLines } from './deploy-view.ts';
 import { after, type ChoicesInput, type DeployRow, machineRows } from './machine-rows.ts';
 
 function clusterRows({ choices, releases, problems, machines }: ChoicesInput): readonly DeployRow[] {
@@ -157,7 +157,7 @@ const newRows = (input: ChoicesInput): readonly DeployRow[] => [
 /** Returns null until there is something to choose. */
 export function choicesInput(screen: Screen): ChoicesInput | null {
   const { choices } = screen.view.getState().deploy;
-  const { source } = deployOf(screen);
+  const { source } = getDeploySession(screen);
   if (choices === null) return null;
   const { machines: byAddress, addresses } = source.store.getState();
   // A machine that was removed from the list is ignored.
@@ -165,7 +165,7 @@ export function choicesInput(screen: Screen): ChoicesInput | null {
   const skipped = addresses.filter((one) => choices.machines.every(({ address }) => address !== one));
   const { releases, prepared, patches } = source;
   const running = source.running ?? null;
-  const problems = problemsOf(choices, machines, running, releases);
+  const problems = validateDeployChoices(choices, machines, running, releases);
   return { choices, machines, skipped, releases, running, prepared, patches, problems };
 }
 
@@ -183,7 +183,7 @@ export function choiceAt(screen: Screen): DeployRow | undefined {
 }
 
 export function chooseForDeployment(screen: Screen, choices: DeployChoices): void {
-  deployOf(screen).source.clearFailure();
+  getDeploySession(screen).source.clearFailure();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
 }
 
@@ -205,7 +205,7 @@ function content(screen: Screen, columns: number): PageContent {
   const input = choicesInput(screen);
   const rows = choiceRows(screen);
   const row = choiceAt(screen);
-  const news = newsLines(deployOf(screen).source.store.getState(), columns);
+  const news = newsLines(getDeploySession(screen).source.store.getState(), columns);
   return {
     head: [...news, ...(input ? headLines(input, columns) : [])],
     rows: choiceLines(rows),

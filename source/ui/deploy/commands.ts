@@ -7,7 +7,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { focusOf } from '../core/view-state.ts';
+import { getFocus } from '../core/view-state.ts';
 import {
   changePage,
   closeAllPages,
@@ -22,9 +22,9 @@ import {
 } from '../pages/commands.ts';
 import type { AskingPage } from '../pages/silence.ts';
 import { choiceRows, choicesInput } from './choices-page.ts';
-import { deployOf } from './deploy-view.ts';
+import { getDeploySession } from './deploy-view.ts';
 
-const stateOf = (screen: Screen): DeployState => deployOf(screen).source.store.getState();
+const getDeployState = (screen: Screen): DeployState => getDeploySession(screen).source.store.getState();
 
 /** Returns whether only the details of the selected row are shown. */
 export const isDeploymentWhole = (screen: Screen): boolean => {
@@ -34,13 +34,13 @@ export const isDeploymentWhole = (screen: Screen): boolean => {
 
 /** No key can act while an operation is running or the page's rows are hidden. */
 export function findDeployKeyBlocker(screen: Screen): string | null {
-  const { busy } = stateOf(screen);
+  const { busy } = getDeployState(screen);
   if (busy !== null) return `${busy} …`;
   return isDeploymentWhole(screen) ? `press ${userKey('details', 'd')} first to go back to the list` : null;
 }
 
 export function addressAt(screen: Screen): string | undefined {
-  const { addresses } = stateOf(screen);
+  const { addresses } = getDeployState(screen);
   const { cursor } = pageView(screen, 'deploy-machines');
   return addresses.find((one) => one === cursor) ?? addresses[0];
 }
@@ -52,17 +52,17 @@ export function submitAddresses(screen: Screen, field: PageField): void {
     return;
   }
   closePageField(screen, 'deploy-machines');
-  deployOf(screen).source.add(read.addresses);
+  getDeploySession(screen).source.add(read.addresses);
 }
 
 /** The cursor moves to the next machine, or else to the previous one. */
 export function removeMachine(screen: Screen): void {
-  const { addresses } = stateOf(screen);
+  const { addresses } = getDeployState(screen);
   const address = addressAt(screen);
   if (address === undefined) return;
   const at = addresses.indexOf(address);
   changePage(screen, 'deploy-machines', { cursor: addresses[at + 1] ?? addresses[at - 1] ?? null });
-  deployOf(screen).source.remove(address);
+  getDeploySession(screen).source.remove(address);
 }
 
 /** Returns the machines that can receive a configuration, in list order. */
@@ -71,18 +71,18 @@ const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly B
 
 /** All machines must have been read first, or the unread ones would be left out. */
 export function findChoicesPageBlocker(screen: Screen): string | null {
-  const state = stateOf(screen);
+  const state = getDeployState(screen);
   const { addresses, seen, machines } = state;
   const isRead = addresses.every((one) => seen[one] && (seen[one].situation !== 'waiting' || machines[one]));
   if (addresses.length === 0) return 'add the addresses of your machines first';
   if (!isRead) return 'still reading the machines';
-  if (deployOf(screen).source.running === undefined) return 'still looking for a cluster to join';
+  if (getDeploySession(screen).source.running === undefined) return 'still looking for a cluster to join';
   return waitingMachines(state).length === 0 ? 'no machine is ready for a configuration' : null;
 }
 
 export function toChoices(screen: Screen): void {
-  const { prepared, running, releases, patches } = deployOf(screen).source;
-  const machines = waitingMachines(stateOf(screen));
+  const { prepared, running, releases, patches } = getDeploySession(screen).source;
+  const machines = waitingMachines(getDeployState(screen));
   const { choices: before } = screen.view.getState().deploy;
   const isSame =
     before?.machines.length === machines.length &&
@@ -112,7 +112,7 @@ export function toFiles(screen: Screen): void {
   const { choices } = screen.view.getState().deploy;
   if (hasProblem(screen)) changePage(screen, 'deploy-choices', { cursor: nextProblem(screen) });
   else if (choices !== null) {
-    void deployOf(screen)
+    void getDeploySession(screen)
       .source.planFiles(choices)
       .then((isPlanned) => {
         if (isPlanned) openPage(screen, 'deploy-files');
@@ -123,7 +123,7 @@ export function toFiles(screen: Screen): void {
 export function writeDeployFiles(screen: Screen): void {
   const { choices } = screen.view.getState().deploy;
   if (choices === null) return;
-  void deployOf(screen)
+  void getDeploySession(screen)
     .source.prepare(choices)
     .then((isWritten) => {
       if (!isWritten) return;
@@ -135,7 +135,7 @@ export function writeDeployFiles(screen: Screen): void {
 
 /** Asks for confirmation only if files of the user would be replaced. */
 export function writeDeployment(screen: Screen): void {
-  if (stateOf(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
+  if (getDeployState(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
   else writeDeployFiles(screen);
 }
 
@@ -149,8 +149,8 @@ interface DeployQuestion {
 }
 
 export function deployQuestion(screen: Screen): DeployQuestion | null {
-  const { busy, record } = stateOf(screen);
-  const step = deployOf(screen).source.step();
+  const { busy, record } = getDeployState(screen);
+  const step = getDeploySession(screen).source.step();
   if (busy !== null || (step.kind !== 'configure' && step.kind !== 'bootstrap')) return null;
   const at = record?.machines.findIndex(({ address }) => address === step.address) ?? -1;
   const machine = record?.machines[at];
@@ -167,13 +167,13 @@ export function openQuestion(screen: Screen): void {
 
 /** Protects the questions from keys that were typed before they appeared. */
 export function deployQuestions(screen: Screen): AskingPage {
-  const fieldOf = (): PageField | null => pageView(screen, 'deploy-run').field;
-  const isHere = (): boolean => focusOf(screen.view.getState()) === 'deploy-run';
+  const getField = (): PageField | null => pageView(screen, 'deploy-run').field;
+  const isHere = (): boolean => getFocus(screen.view.getState()) === 'deploy-run';
   return {
-    question: () => (isHere() && fieldOf()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null),
+    question: () => (isHere() && getField()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null),
     asked: () => screen.view.getState().deploy.asked,
     isTypedForNothing(question) {
-      const field = fieldOf();
+      const field = getField();
       return field?.kind === 'confirm' && field.ticket !== question;
     },
     isHere,
@@ -183,22 +183,22 @@ export function deployQuestions(screen: Screen): AskingPage {
   };
 }
 
-export const isFinished = (screen: Screen): boolean => deployOf(screen).source.step().kind === 'finished';
+export const isFinished = (screen: Screen): boolean => getDeploySession(screen).source.step().kind === 'finished';
 
 export function findDeployConfirmBlocker(screen: Screen): string | null {
   return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
 export function confirmOrOpenLiveView(screen: Screen): void {
-  if (isFinished(screen)) deployOf(screen).end('view');
+  if (isFinished(screen)) getDeploySession(screen).end('view');
   else openQuestion(screen);
 }
 
 /** Until the user selects a machine, this is the one that the current step is about. */
 export function machineAt(screen: Screen): DeployedMachine | undefined {
-  const machines = deployedMachines(stateOf(screen));
+  const machines = deployedMachines(getDeployState(screen));
   const { cursor } = pageView(screen, 'deploy-run');
-  const step = deployOf(screen).source.step();
+  const step = getDeploySession(screen).source.step();
   const selected = cursor ?? ('address' in step ? step.address : null);
   return machines.find(({ address }) => address === selected) ?? machines[0];
 }

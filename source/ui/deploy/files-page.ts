@@ -6,16 +6,16 @@ import type { DeploySource, Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, lineOf, span, type Tone } from '../text/lines.ts';
+import { hanging, type Line, span, type Tone, toLine } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
-import { deployOf, newsLines } from './deploy-view.ts';
+import { getDeploySession, newsLines } from './deploy-view.ts';
 
 /** Only comments are wrapped, because indentation is significant in the other lines. */
 const fileLines = (line: string, columns: number): readonly Line[] =>
-  line.startsWith('# ') ? hanging(' # ', line.slice(2), columns, 'dim') : [lineOf(` ${line}`)];
+  line.startsWith('# ') ? hanging(' # ', line.slice(2), columns, 'dim') : [toLine(` ${line}`)];
 
 /** Shows the file. If it replaces an existing one, the removed and added lines are marked. */
-function linesOf(file: DeployFile, columns: number): readonly Line[] {
+function filePreviewLines(file: DeployFile, columns: number): readonly Line[] {
   const { text, before } = file;
   if (!isChanged(file)) {
     return text
@@ -26,8 +26,8 @@ function linesOf(file: DeployFile, columns: number): readonly Line[] {
   const [now, then] = [text, before ?? ''].map((one) => one.trimEnd().split('\n'));
   const gone = (then ?? []).filter((line) => !now?.includes(line));
   return [
-    ...gone.map((line) => lineOf(` - ${line}`, 'blocked')),
-    ...(now ?? []).map((line) => (then?.includes(line) ? lineOf(`   ${line}`) : lineOf(` + ${line}`, 'passed'))),
+    ...gone.map((line) => toLine(` - ${line}`, 'blocked')),
+    ...(now ?? []).map((line) => (then?.includes(line) ? toLine(`   ${line}`) : toLine(` + ${line}`, 'passed'))),
   ];
 }
 
@@ -45,7 +45,7 @@ function describeSideEffects({ factory, isPractice }: DeploySource, { cluster }:
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const { source } = deployOf(screen);
+  const { source } = getDeploySession(screen);
   const { choices } = screen.view.getState().deploy;
   const head = newsLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
@@ -70,7 +70,7 @@ function content(screen: Screen, columns: number): PageContent {
     }),
     keys: files.map((one) => one.file),
     title: file?.file ?? '',
-    details: file ? linesOf(file, columns) : [],
+    details: file ? filePreviewLines(file, columns) : [],
   };
 }
 

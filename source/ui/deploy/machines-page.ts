@@ -17,9 +17,9 @@ import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { toWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, type Line, labelled, lineOf, span, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, labelled, span, type Tone, toLine } from '../text/lines.ts';
 import { addressAt, submitAddresses } from './commands.ts';
-import { alreadyInstalledText, deployOf, newsLines } from './deploy-view.ts';
+import { alreadyInstalledText, getDeploySession, newsLines } from './deploy-view.ts';
 
 const joined = (...text: readonly (string | null | undefined | false)[]): string => text.filter(Boolean).join(', ');
 
@@ -28,7 +28,7 @@ const memoryText = ({ memoryBytes }: BareMachine): string =>
   memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GiB`;
 
 /** Returns a name such as "Dell OptiPlex 7050". Some product names already include the manufacturer. */
-function makeOf({ system }: BareMachine): string {
+function describeMakeAndModel({ system }: BareMachine): string {
   const [maker, product] = [system?.manufacturer ?? '', system?.product ?? ''];
   return product.startsWith(maker) ? product : `${maker} ${product}`.trim();
 }
@@ -36,7 +36,7 @@ function makeOf({ system }: BareMachine): string {
 /** E.g. "4 cores, 16 GiB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
 function machineText(machine: BareMachine): string {
   const cores = machine.processors.reduce((sum, one) => sum + (one.cores ?? 0), 0);
-  return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), makeOf(machine));
+  return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), describeMakeAndModel(machine));
 }
 
 function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
@@ -55,7 +55,7 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
         ...otherParts(image.contents ?? ''),
       ),
     ),
-    ...line('machine', joined(makeOf(machine), system?.serial && `serial ${system.serial}`)),
+    ...line('machine', joined(describeMakeAndModel(machine), system?.serial && `serial ${system.serial}`)),
     ...processors.flatMap(({ product, cores, threads }) =>
       line(
         'processor',
@@ -123,7 +123,7 @@ function getMachineStatus(state: DeployState, address: string): readonly [string
     : [deployStateTexts.waiting.short, 'passed', null];
 }
 
-function rowOf(state: DeployState, address: string): Line {
+function machineRow(state: DeployState, address: string): Line {
   const machine = state.machines[address];
   const [text, tone] = getMachineStatus(state, address);
   const isReading = !machine && state.seen[address]?.situation === 'waiting';
@@ -135,7 +135,7 @@ function rowOf(state: DeployState, address: string): Line {
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const state = deployOf(screen).source.store.getState();
+  const state = getDeploySession(screen).source.store.getState();
   const { addresses, seen, machines, fingerprints } = state;
   const head = newsLines(state, columns);
   const address = addressAt(screen);
@@ -148,11 +148,11 @@ function content(screen: Screen, columns: number): PageContent {
   const [, , warning] = getMachineStatus(state, address);
   return {
     head,
-    rows: addresses.map((each) => rowOf(state, each)),
+    rows: addresses.map((each) => machineRow(state, each)),
     keys: addresses,
     title: address,
     details: [
-      ...(one ? hanging(' ', deployStateTexts[one.situation].long, columns) : [lineOf(' Connecting …', 'dim')]),
+      ...(one ? hanging(' ', deployStateTexts[one.situation].long, columns) : [toLine(' Connecting …', 'dim')]),
       ...(warning === null ? [] : hanging(' ▲ ', warning, columns, 'warning')),
       ...(machine && one?.situation === 'waiting'
         ? [blank, ...machineLines(machine, fingerprints[address] ?? null, columns)]

@@ -7,10 +7,10 @@ import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, lineOf, span, type Tone } from '../text/lines.ts';
+import { blank, hanging, span, type Tone, toLine } from '../text/lines.ts';
 import { progressLines } from '../text/progress.ts';
 import { deployQuestion, machineAt, openQuestion } from './commands.ts';
-import { deployOf, newsLines } from './deploy-view.ts';
+import { getDeploySession, newsLines } from './deploy-view.ts';
 import { deployCommand, deployStepLines } from './step-lines.ts';
 
 const wipe = ['STATE', 'EPHEMERAL'].flatMap((label) => ['--system-labels-to-wipe', label]);
@@ -76,8 +76,8 @@ const phaseNames = {
   join: 'start Kubernetes',
 } as const;
 
-const phasesOf = (screen: Screen) => {
-  const { source } = deployOf(screen);
+const getDeployPhases = (screen: Screen) => {
+  const { source } = getDeploySession(screen);
   const state = source.store.getState();
   return deployPhases(deployedMachines(state), source.step(), state.record?.isAddition === true);
 };
@@ -86,7 +86,7 @@ const phasesOf = (screen: Screen) => {
 const frameLines = 4;
 
 function content(screen: Screen, columns: number): PageContent {
-  const { source } = deployOf(screen);
+  const { source } = getDeploySession(screen);
   const state = source.store.getState();
   const { field } = pageView(screen, 'deploy-run');
   if (field?.kind === 'give up') return giveUpContent(state, columns);
@@ -97,13 +97,13 @@ function content(screen: Screen, columns: number): PageContent {
     ...news,
     ...(news.length === 0 || busy !== null ? [] : [blank]),
     ...(busy === null ? deployStepLines(state, step, columns) : []),
-    ...(field ? [blank, lineOf(' To exclude a machine, press Esc first.', 'dim')] : []),
+    ...(field ? [blank, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
   ];
   const all = deployedMachines(state);
   // The user must see the command before confirming it, so the other machines are hidden if space is short.
   const isTight = field !== null && all.length + details.length + frameLines > screen.layout().page;
   const machines = isTight && 'address' in step ? all.filter(({ address }) => address === step.address) : all;
-  const phases = phasesOf(screen).map((one) => ({
+  const phases = getDeployPhases(screen).map((one) => ({
     ...one,
     name: phaseNames[one.phase],
     startedAt: null,
@@ -143,14 +143,14 @@ const machineField = confirmField('deploy-run', {
   },
   confirmed(screen) {
     const question = deployQuestion(screen);
-    if (question) void deployOf(screen).source[question.kind](question.address);
+    if (question) void getDeploySession(screen).source[question.kind](question.address);
   },
 });
 
 const giveUpField = confirmField('deploy-run', {
   ask: () => ({ word: 'give up', purpose: 'end the deployment' }),
   confirmed(screen) {
-    const { source, end } = deployOf(screen);
+    const { source, end } = getDeploySession(screen);
     source.finish();
     end('quit');
   },
@@ -161,6 +161,6 @@ const giveUpField = confirmField('deploy-run', {
 /** On this page the machines get their configurations, one after another. */
 export const runPage: PageDefinition = {
   content,
-  isTicking: (screen) => phasesOf(screen).some(({ state }) => state === 'running'),
+  isTicking: (screen) => getDeployPhases(screen).some(({ state }) => state === 'running'),
   field: fieldByKind({ 'give up': giveUpField }, machineField),
 };

@@ -4,12 +4,12 @@ import { deployPages } from '../core/page-names.ts';
 import { practiceMark, type Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
 import { span } from '../text/lines.ts';
-import { deployOf } from './deploy-view.ts';
+import { getDeploySession } from './deploy-view.ts';
 
 /** Shows all pages and marks the current one: " ▸1 machines 2 choices 3 files 4 run". */
 export function DeploySteps({ screen }: { readonly screen: Screen }): ReactElement {
   const open = useView(({ pages }) => pages.findLast((page) => deployPages.some((one) => one === page)));
-  const { isPractice } = deployOf(screen).source;
+  const { isPractice } = getDeploySession(screen).source;
   return (
     <LineText
       line={[

@@ -1,6 +1,6 @@
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
-import { cleanLine, parseEvidenceLine, quoteOf } from '../../domain/doctor/witness-line.ts';
+import { cleanLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/witness-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { clockText } from '../../domain/logs/times.ts';
@@ -9,7 +9,7 @@ import { clip } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { Screen } from '../core/screen.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { blank, type Line, lineOf, span } from '../text/lines.ts';
+import { blank, type Line, span, toLine } from '../text/lines.ts';
 
 /** Fewer lines of a log say no more than the quote above them. */
 const minLines = 4;
@@ -70,13 +70,13 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
   const heading = `${screen.nodeName(address)} · ${name} log, ${quoted < 0 ? 'last lines' : 'around the quoted line'}`;
   return [
     blank,
-    lineOf(clip(` ${heading}`, columns), 'bold'),
+    toLine(clip(` ${heading}`, columns), 'bold'),
     ...lines.slice(start, end).map((text, at) => {
       const line = parseEvidenceLine(text, clock);
       const isQuoted = start + at === quoted;
       const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
-      const body = clip(`${levelLetters[line.level]} ${quoteOf(line)}`, columns - head.length - 1);
+      const body = clip(`${levelLetters[line.level]} ${formatLogQuote(line)}`, columns - head.length - 1);
       return [span(head, isQuoted ? 'bold' : 'dim'), span(body, tone)];
     }),
   ];

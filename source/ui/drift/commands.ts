@@ -12,7 +12,8 @@ import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import { openNode } from '../tabs/commands.ts';
 
-const rowOf = (screen: Screen): DriftRow | undefined => viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
+const getSelectedRow = (screen: Screen): DriftRow | undefined =>
+  viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
 /** Opens the drift page, filtered to the node whose screen is open. */
 export function openDriftOfNode(screen: Screen): void {
@@ -49,7 +50,7 @@ const patchCommandArgs = ['patch', 'machineconfig', '--patch', '@FILE'] as const
 
 /** Returns the patch that makes the selected row's nodes match the folder, or the reason why there is none. */
 export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: string } {
-  const row = rowOf(screen);
+  const row = getSelectedRow(screen);
   const address = nodeAtCursor(screen, 'drift');
   if (row?.finding.kind !== 'difference' || address === null) return { problem: 'no difference is selected' };
   const { drift, tabs } = screen.sources;
@@ -79,7 +80,7 @@ export const copyPatch = planned((screen) => {
   };
 });
 
-async function copyOf(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
+async function copyFolderPatch(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
   const patch = await screen.sources.drift.forFolder(addresses, one);
   if ('problem' in patch) {
     screen.showNote(patch.problem);
@@ -93,15 +94,15 @@ async function copyOf(screen: Screen, addresses: readonly string[], one: Differe
 
 /** This copies the nodes' value in the folder's style, with its location in the folder as a comment. */
 export const copyForFolder = planned((screen) => {
-  const row = rowOf(screen);
+  const row = getSelectedRow(screen);
   if (row?.finding.kind !== 'difference') return 'no difference is selected';
   const { difference } = row.finding;
-  return () => copyOf(screen, row.addresses, difference);
+  return () => copyFolderPatch(screen, row.addresses, difference);
 });
 
 /** This plans to apply the folder's whole configuration to the row's nodes, not only this difference. */
 export const applyFolder = planned((screen) => {
-  const { addresses = [] } = rowOf(screen) ?? {};
+  const { addresses = [] } = getSelectedRow(screen) ?? {};
   if (addresses.length === 0) return 'this row has no node';
   return findPowerPageBlocker(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
 });
@@ -120,7 +121,7 @@ interface Place {
 /** Returns null if the row refers to no file, or to several. */
 async function placeOfRow(screen: Screen): Promise<Place | null> {
   const { folder } = screen.sources.drift.getState();
-  const finding = rowOf(screen)?.finding;
+  const finding = getSelectedRow(screen)?.finding;
   if (!finding || folder.kind !== 'read') return null;
   const inFolder = (file: string, line: number | null): Place => ({
     file: `${folder.path}/${file}`,
@@ -138,7 +139,7 @@ async function placeOfRow(screen: Screen): Promise<Place | null> {
 
 /** This opens the file in the user's editor, and compares again after the editor exits. */
 export const openFile = planned((screen) => {
-  const kind = rowOf(screen)?.finding.kind ?? '';
+  const kind = getSelectedRow(screen)?.finding.kind ?? '';
   const hasFile = ['difference', 'mistake', 'note', 'unmatched'].includes(kind);
   return hasFile ? () => editFile(screen) : 'this row has no file';
 });

@@ -2,7 +2,7 @@ import { isOfUpgrade } from '../../domain/apply/differences.ts';
 import { assignmentLines, howToReassign } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { firstLabel } from '../../domain/drift/match-nodes.ts';
-import { behindOf, isOtherSchematic, leftBehind } from '../../domain/drift/meaning.ts';
+import { findOlderSide, isOtherSchematic, leftBehind } from '../../domain/drift/meaning.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -21,11 +21,12 @@ import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 
 /** Returns the folder's program that still needs the user's permission, or null. */
-export const programOf = (screen: Screen): string | null => untrustedCommand(screen.sources.drift.getState().folder);
+export const getUntrustedProgram = (screen: Screen): string | null =>
+  untrustedCommand(screen.sources.drift.getState().folder);
 
 /** Asks the user whether the folder's program may run. */
 export function openTrustField(screen: Screen): void {
-  const command = programOf(screen);
+  const command = getUntrustedProgram(screen);
   // The field records the command, because the folder may name a different one by the time the user answers.
   if (command !== null) openPageField(screen, 'drift', command);
 }
@@ -41,7 +42,9 @@ const question = (word: string, purpose: string, does: (screen: Screen, kind: st
   });
 
 const trustField = question('allow', 'run it', async (screen, command) =>
-  programOf(screen) === command ? screen.sources.drift.trust() : 'not allowed: the command has changed; read it again',
+  getUntrustedProgram(screen) === command
+    ? screen.sources.drift.trust()
+    : 'not allowed: the command has changed; read it again',
 );
 
 const versionsField = question(
@@ -73,7 +76,7 @@ const patchesField: FieldDefinition = {
   confirms: () => true,
 };
 
-export function assignmentsOf(screen: Screen) {
+export function getPatchAssignments(screen: Screen) {
   const { folder } = screen.sources.drift.getState();
   return folder.kind === 'read' ? folder.assignments : undefined;
 }
@@ -150,12 +153,12 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
       tone: tones[line.kind],
     }));
   }
-  return kind !== undefined && kind === programOf(screen) ? programDetails(state.folder) : null;
+  return kind !== undefined && kind === getUntrustedProgram(screen) ? programDetails(state.folder) : null;
 }
 
 function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
   const apply = userKey('apply', 'A');
-  if (behindOf(difference) === 'folder')
+  if (findOlderSide(difference) === 'folder')
     return `press ${userKey('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
   if (isOtherSchematic(difference))
     return `press ${userKey('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${userKey('upgrade', 'u')}, to install that of the folder`;

@@ -17,7 +17,7 @@ import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { changeUpgrade, readOnly } from '../pages/upgrade-view.ts';
-import { tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewInput, viewRowAtCursor } from '../pages/view-table.ts';
 import { openAnew } from '../upgrade/commands.ts';
 import { viewPage } from '../views/view-page.ts';
 
@@ -25,21 +25,24 @@ const page = 'extensions';
 /** If a field has a ticket, keys that type nothing scroll the question's text. */
 const scrolls = 1;
 
-const draftOf = (screen: Screen) => screen.sources.extensions.getState();
-const nodesOf = (screen: Screen) => nodesInView(viewInputOf(screen, page));
+const getDraft = (screen: Screen) => screen.sources.extensions.getState();
+const getVisibleNodes = (screen: Screen) => nodesInView(getViewInput(screen, page));
 const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as ExtensionRow | undefined;
 
 /** Replaces a row's mark and selects the row. If `isAdded` is null, the mark is cleared. */
 function mark(screen: Screen, { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>, isAdded: boolean | null): void {
   const cursor = extensionKey({ kind, name });
-  const others = draftOf(screen).edits.filter((one) => extensionKey(one) !== cursor);
+  const others = getDraft(screen).edits.filter((one) => extensionKey(one) !== cursor);
   screen.sources.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
   changePage(screen, page, { cursor, filter: '', field: null });
 }
 
 /** Cycles through add, remove and no mark, skipping any mark that would change no node. */
 function toggle(screen: Screen, row: ExtensionRow): void {
-  const marks = [...(row.on.length < nodesOf(screen).length ? [true] : []), ...(row.on.length > 0 ? [false] : [])];
+  const marks = [
+    ...(row.on.length < getVisibleNodes(screen).length ? [true] : []),
+    ...(row.on.length > 0 ? [false] : []),
+  ];
   mark(screen, row, marks[row.edit ? marks.indexOf(row.edit.isAdded) + 1 : 0] ?? null);
 }
 
@@ -55,12 +58,12 @@ const searchField: FieldDefinition = {
   typed(screen, { state }) {
     changePage(screen, page, { filter: state.text });
     // A match in the name is preferred, because the text may also occur in another extension's description.
-    const named = tableOf(screen, page).rows.find(({ cells }) => cells[0]?.startsWith(state.text));
+    const named = getFilteredViewTable(screen, page).rows.find(({ cells }) => cells[0]?.startsWith(state.text));
     changePage(screen, page, { cursor: named?.key ?? null });
   },
   submit(screen, field) {
     const row = rowAtCursor(screen);
-    if (draftOf(screen).isAsking) keepField(screen, page, field, 'still loading the list');
+    if (getDraft(screen).isAsking) keepField(screen, page, field, 'still loading the list');
     else if (row) mark(screen, row, true);
     else addTyped(screen, field, 'extension');
   },
@@ -77,7 +80,7 @@ const argumentField: FieldDefinition = {
 };
 
 function openWizardFor(screen: Screen, proposal: Proposal): void {
-  const { nodes, cluster } = viewInputOf(screen, page);
+  const { nodes, cluster } = getViewInput(screen, page);
   const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
   const choices = choicesFor(proposal, { ...screen.upgrade.defaults, leftOut }, null);
   // Otherwise the report of an earlier run would open instead of the plan.
@@ -89,7 +92,7 @@ function openWizardFor(screen: Screen, proposal: Proposal): void {
 async function send(screen: Screen, proposal: Proposal): Promise<void> {
   const sent = await screen.sources.extensions.send(proposal);
   if (sent) openWizardFor(screen, sent);
-  else if (draftOf(screen).problem !== null) openPageField(screen, page, 'offline', '', scrolls);
+  else if (getDraft(screen).problem !== null) openPageField(screen, page, 'offline', '', scrolls);
 }
 
 const questionField = confirmField(page, {
@@ -99,7 +102,7 @@ const questionField = confirmField(page, {
   }),
   hint: () => 'Esc cancels',
   confirmed(screen, { kind }) {
-    const { proposal } = draftOf(screen);
+    const { proposal } = getDraft(screen);
     closePageField(screen, page);
     if (proposal && kind === 'send') void send(screen, proposal);
     else if (proposal) openWizardFor(screen, proposal);
@@ -107,7 +110,7 @@ const questionField = confirmField(page, {
 });
 
 async function review(screen: Screen): Promise<void> {
-  const proposal = await screen.sources.extensions.propose(nodesOf(screen));
+  const proposal = await screen.sources.extensions.propose(getVisibleNodes(screen));
   if (proposal === null) return;
   if (changedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
   else screen.showNote(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
@@ -115,7 +118,7 @@ async function review(screen: Screen): Promise<void> {
 
 function questionDetails(screen: Screen): readonly Detail[] | null {
   const kind = pageView(screen, page).field?.kind;
-  const { proposal } = draftOf(screen);
+  const { proposal } = getDraft(screen);
   if (proposal === null || (kind !== 'send' && kind !== 'offline')) return null;
   const notices = kind === 'send' ? [sendingNotice(proposal), ...versionLines(proposal)] : [withoutFactoryNotice];
   return [
@@ -132,11 +135,11 @@ export const extensionsPage = viewPage(page, {
 
 /** Marks must not change while their schematics are being sent to the factory. */
 const findMarkBlocker = (screen: Screen): string | null =>
-  readOnly(screen) ?? (draftOf(screen).isAsking ? 'waiting for the Image Factory' : null);
+  readOnly(screen) ?? (getDraft(screen).isAsking ? 'waiting for the Image Factory' : null);
 
 function findReviewBlocker(screen: Screen): string | null {
   if (isOwnRunInProgress(screen.upgrade.run.getState())) return 'a run is in progress';
-  return findMarkBlocker(screen) ?? (draftOf(screen).edits.length > 0 ? null : 'first mark what to add or remove');
+  return findMarkBlocker(screen) ?? (getDraft(screen).edits.length > 0 ? null : 'first mark what to add or remove');
 }
 
 export const extensionsBindings: readonly Binding[] = [
@@ -156,7 +159,7 @@ export const extensionsBindings: readonly Binding[] = [
     description: 'add an extension; searches the list of the Image Factory',
     unavailable: findMarkBlocker,
     run(screen) {
-      if (draftOf(screen).official === null) void screen.sources.extensions.list(nodesOf(screen));
+      if (getDraft(screen).official === null) void screen.sources.extensions.list(getVisibleNodes(screen));
       openPageField(screen, page, 'search');
     },
   },

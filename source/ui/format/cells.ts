@@ -1,15 +1,15 @@
 import { bootTime, timeSince, uptime } from '../../domain/age.ts';
 import { comparisonText, type DriftState, type NodeComparison } from '../../domain/drift/drift-state.ts';
-import { type EtcdMember, type EtcdSummary, memberIdOf } from '../../domain/etcd.ts';
+import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/etcd.ts';
 import { countServices, type Health } from '../../domain/health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../../domain/loaded.ts';
 import {
-  bootMarkerOf,
   type Extensions,
-  hostnameOf,
+  getBootMarker,
+  getCachedNodeInfo,
+  getHostname,
   type NodeRecord,
   type Role,
-  rememberedOf,
   roleOfNode,
   triesUntilUnhealthy,
 } from '../../domain/node.ts';
@@ -28,7 +28,7 @@ interface ConfigTexts {
 const isOther = (comparison: NodeComparison): boolean =>
   comparison.kind === 'compared' && !comparison.drift.isThisCluster;
 
-function summaryOf(nodes: readonly NodeComparison[]): string | null {
+function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
   const compared = nodes.flatMap((one) => (one.kind === 'compared' ? one.drift : []));
   const count = (isMeant: (one: (typeof compared)[number]) => boolean): number => compared.filter(isMeant).length;
   const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
@@ -58,7 +58,7 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
   if (compared.length > 0 && compared.every(isOther)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, comparisonText(one)]);
   const asks = folder.asks ? `the configurations are compared in part: ${userKey('compare', 'c')} shows why` : null;
-  return { texts: Object.fromEntries(texts), summary: summaryOf(all) ?? asks };
+  return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? asks };
 });
 
 export const unknownCell = '–';
@@ -109,7 +109,7 @@ function loadedText<T>(loaded: Loaded<T>, show: (value: T) => string): string {
 }
 
 function etcdText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember[] | null): string {
-  const id = memberIdOf(node, list);
+  const id = findEtcdMemberId(node, list);
   if (!id) return unknownCell;
   if (isNotAllowed(node.facts.etcdStatus)) return 'not allowed';
   const member = etcd.members?.find((candidate) => candidate.id === id);
@@ -166,13 +166,13 @@ interface Own {
 }
 
 /** These cells depend only on the node, so they are rebuilt only when the node changes. */
-const ownOf = memoize((node: NodeRecord): Own => {
+const getNodeOnlyCells = memoize((node: NodeRecord): Own => {
   const { facts, shown } = node;
   const isUp = node.contact.failures < triesUntilUnhealthy;
   const cells = {
-    name: hostnameOf(node) ?? node.remembered?.hostname ?? node.address,
+    name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
-    role: roleText(roleOfNode(node) ?? rememberedOf(node)?.role ?? null),
+    role: roleText(roleOfNode(node) ?? getCachedNodeInfo(node)?.role ?? null),
     health: `${glyphs[selectVerdict(node).health]} ${healthText(node)}`,
     stage: loadedText(facts.machineStatus, (status) => status.stage),
     talos: loadedText(facts.version, (version) => version.talosVersion),
@@ -186,7 +186,7 @@ const ownOf = memoize((node: NodeRecord): Own => {
     memory: loadedText(facts.memory, (memory) => percent(memoryPercent(shown.memory ?? memory))),
     image: loadedText(facts.extensions, imageText),
   };
-  return { cells, bootedAt: isUp ? bootTime(bootMarkerOf(node)) : null };
+  return { cells, bootedAt: isUp ? bootTime(getBootMarker(node)) : null };
 });
 
 export interface Surroundings {
@@ -205,10 +205,10 @@ const lastCells = new WeakMap<NodeRecord, NodeCells>();
 
 /** Returns the same object as long as the row's texts do not change. */
 export function nodeCells(node: NodeRecord, { etcd: summary, members, clock, late, configs }: Surroundings): NodeCells {
-  const { cells, bootedAt } = ownOf(node);
+  const { cells, bootedAt } = getNodeOnlyCells(node);
   const etcd = etcdText(node, summary, members);
   const up = uptime(bootedAt, clock) ?? unknownCell;
-  const remembered = rememberedOf(node);
+  const remembered = getCachedNodeInfo(node);
   const age = late[node.address] ?? (remembered === null ? '' : timeSince(remembered.at, clock));
   const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCell);
   const last = lastCells.get(node);

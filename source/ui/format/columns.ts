@@ -92,7 +92,7 @@ const maxAddressAsNameWidth = 15;
 type Widths = Partial<Record<ColumnName, number>>;
 
 /** Lists the columns to add or widen as more space becomes available, in order of priority. */
-function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
+function listGrowthSteps({ nodes, name, address }: TableShape): readonly Widths[] {
   const graphs = (cells: number): Widths[] =>
     nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
   return [
@@ -119,7 +119,7 @@ function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
   ];
 }
 
-const widthOf = (widths: Widths): number =>
+const getTotalWidth = (widths: Widths): number =>
   Object.values(widths).reduce((sum, width) => sum + width + columnSpaces.length, -columnSpaces.length);
 
 function grown(widths: Widths, step: Widths): Widths {
@@ -134,7 +134,7 @@ const maxGraphWidth = 40;
 function withWiderGraphs(widths: Widths, room: number): Widths {
   const { cpu = 0 } = widths;
   if (cpu <= figureWidth) return widths;
-  const width = Math.min(maxGraphWidth + 1 + figureWidth, cpu + Math.floor((room - widthOf(widths)) / 2));
+  const width = Math.min(maxGraphWidth + 1 + figureWidth, cpu + Math.floor((room - getTotalWidth(widths)) / 2));
   return grown(widths, { cpu: width, memory: width });
 }
 
@@ -144,11 +144,11 @@ export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
   const wished = Math.max(titles.name.length, shape.name, Math.min(maxAddressAsNameWidth, shape.address));
   const name = Math.max(1, Math.min(wished, wishedName, Math.floor(room * 0.6)));
   let widths: Widths = { name, health: Math.max(1, Math.min(18, room - name - columnSpaces.length)) };
-  const steps = stepsOf(shape);
+  const steps = listGrowthSteps(shape);
   const urgent = shape.urgent.flatMap((one) => steps.find((step) => one in step) ?? []);
-  for (const step of urgent) if (widthOf(grown(widths, step)) <= room) widths = grown(widths, step);
+  for (const step of urgent) if (getTotalWidth(grown(widths, step)) <= room) widths = grown(widths, step);
   for (const step of steps) {
-    if (widthOf(grown(widths, step)) > room) break;
+    if (getTotalWidth(grown(widths, step)) > room) break;
     widths = grown(widths, step);
   }
   return inOrder(withWiderGraphs(widths, room));

@@ -162,7 +162,7 @@ function roleText(roles: readonly string[] | null): string | null {
   return roles.length > 0 ? roles.join(', ') : 'no role';
 }
 
-function partsOf(state: ClusterState, isAsking: boolean, health: Health): readonly HeaderPart[] {
+function buildHeaderParts(state: ClusterState, isAsking: boolean, health: Health): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = lastValue(state.clusterName) ?? state.context;
   const late = selectLateness(state);
@@ -191,7 +191,7 @@ function partsOf(state: ClusterState, isAsking: boolean, health: Health): readon
 
 /** Returns the texts of the untruncated header: "homelab", "3 nodes", …, "● healthy". */
 export function headerTexts(state: ClusterState): readonly string[] {
-  return partsOf(state, false, selectClusterVerdict(state).health).map(({ text }) => text);
+  return buildHeaderParts(state, false, selectClusterVerdict(state).health).map(({ text }) => text);
 }
 
 export const selectHeader: (state: ClusterState) => HeaderContent = memoizeSteady((state) => {
@@ -203,7 +203,7 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStead
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
   const { health } = selectClusterVerdict(state);
-  return { isAsking, health, parts: partsOf(state, isAsking, health) };
+  return { isAsking, health, parts: buildHeaderParts(state, isAsking, health) };
 });
 
 export const separators: Readonly<Record<Side, string>> = { left: ' · ', right: '   ' };

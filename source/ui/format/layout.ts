@@ -228,7 +228,7 @@ export interface LayoutContent {
 /** A page this tall has a blank line above its head, and one below its list. */
 const minRowsForGaps = 32;
 
-export function shareOf(
+export function layoutListPage(
   { head, gapAfter = 0, rows, details }: LayoutContent,
   lines: number,
 ): Share & { readonly hasGaps: boolean } {

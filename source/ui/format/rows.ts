@@ -1,8 +1,8 @@
 import { bootTime } from '../../domain/age.ts';
-import { gravityOf } from '../../domain/health.ts';
+import { getHealthSeverity } from '../../domain/health.ts';
 import type { Nodes } from '../../domain/inventory.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { bootMarkerOf, hostnameOf, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { getBootMarker, getHostname, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { compareNames, ordered } from '../../domain/order.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { compareVersions } from '../../domain/versions.ts';
@@ -44,7 +44,7 @@ function rule<K>(
 const byNumber = (a: number, b: number): number => a - b;
 
 function sinceBoot(node: NodeRecord): number | null {
-  const booted = bootTime(bootMarkerOf(node));
+  const booted = bootTime(getBootMarker(node));
   return booted === null ? null : -booted;
 }
 
@@ -55,8 +55,8 @@ const rules: Readonly<Record<SortColumn, Rule>> = {
     largestFirst: false,
     order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
   },
-  health: rule('by health', 'largest', (node) => gravityOf(selectVerdict(node).health), byNumber),
-  name: rule('by name', 'smallest', (node) => hostnameOf(node) ?? node.address, compareNames),
+  health: rule('by health', 'largest', (node) => getHealthSeverity(selectVerdict(node).health), byNumber),
+  name: rule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
   talos: rule(
     'by Talos version',
     'smallest',
@@ -113,7 +113,7 @@ export interface RowChoice {
 
 const searchText = memoize((node: NodeRecord): string => {
   const { health, reasons } = selectVerdict(node);
-  const name = hostnameOf(node) ?? '';
+  const name = getHostname(node) ?? '';
   const words = [name, node.address, roleText(roleOfNode(node)), health, healthText(node), ...reasons];
   return words.join(' ').toLowerCase();
 });
@@ -150,6 +150,6 @@ export function wantedRows(nodes: Nodes, choice: RowChoice, isTyping: boolean): 
 }
 
 /** Returns the same array for the same list of nodes. */
-export const addressesOf = memoize((shown: readonly NodeRecord[]): readonly string[] =>
+export const selectNodeAddresses = memoize((shown: readonly NodeRecord[]): readonly string[] =>
   shown.map(({ address }) => address),
 );

@@ -1,6 +1,6 @@
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { hostnameOf, type NodeRecord } from '../../domain/node.ts';
+import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
@@ -35,9 +35,9 @@ const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
 let last: Remembered | null = null;
 
 /** All nodes are measured, so that filtering does not move any column. */
-const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
+const measureNodeNames = memoizeSteady((nodes: ClusterState['nodes']) => {
   const all = selectNodes(nodes);
-  const names = all.map((node) => hostnameOf(node) ?? node.remembered?.hostname ?? node.address);
+  const names = all.map((node) => getHostname(node) ?? node.remembered?.hostname ?? node.address);
   const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   return {
     nodes: all.length,
@@ -49,8 +49,13 @@ const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
 
 const steady = memoizeSteady((placed: readonly NodeColumn[]) => placed);
 
-function placedOf({ nodes }: ClusterState, columns: number, sort: Sort, hasConfigs: boolean): readonly NodeColumn[] {
-  const { areAlike, ...names } = namesOf(nodes);
+function layoutTableColumns(
+  { nodes }: ClusterState,
+  columns: number,
+  sort: Sort,
+  hasConfigs: boolean,
+): readonly NodeColumn[] {
+  const { areAlike, ...names } = measureNodeNames(nodes);
   const sorted = sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
   const urgent = [...(areAlike ? (['address'] as const) : []), ...sorted];
   // The DRIFT column's space is reserved even without a configuration folder, as that is not known at start-up.
@@ -96,7 +101,7 @@ export function tableContent(state: ClusterState, choice: RowChoice, columns: nu
     last = { ...last, ...surroundings };
     return last.content;
   }
-  const placed = placedOf(state, columns, sort, Boolean(configs?.texts));
+  const placed = layoutTableColumns(state, columns, sort, Boolean(configs?.texts));
   const isPlaced = placed.some(({ name }) => name === 'config');
   const summary = isPlaced ? null : (configs?.summary ?? null);
   const content = { shown, cells: withFittingNames(whole, placed), placed, configs: summary };

@@ -1,10 +1,10 @@
 import { keyLabel } from '../../domain/own-keys.ts';
 import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
-import { type Focus, focusOf } from '../core/view-state.ts';
-import { blank, type Line, lineOf, span } from '../text/lines.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
+import { blank, type Line, span, toLine } from '../text/lines.ts';
 import { keysByUse } from './key-order.ts';
-import { groupOfFocus, groups, groupsOf, type KeyGroup } from './key-words.ts';
+import { getKeyGroups, groupOfFocus, groups, type KeyGroup } from './key-words.ts';
 
 const keysWidth = 16;
 
@@ -30,7 +30,7 @@ function groupsInOrder(
   const own = groupOfFocus[focus];
   const shared = bindings
     .filter((binding) => binding.focus.includes(focus))
-    .map(groupsOf)
+    .map(getKeyGroups)
     // A key that is also in the page's own group is already listed there.
     .filter((all) => !all.includes(own));
   const here = new Set<KeyGroup>([
@@ -59,28 +59,28 @@ const aboutMarks = '  Keys act on the marked nodes, or on the selected one.';
 export function allKeyLines(screen: Screen, columns: number): readonly Line[] {
   const view = screen.view.getState();
   const search = view.helpSearch.trim();
-  const focus = focusOf({ ...view, dialog: 'none' });
-  const linesOf = (group: KeyGroup): readonly Line[] => {
+  const focus = getFocus({ ...view, dialog: 'none' });
+  const groupLines = (group: KeyGroup): readonly Line[] => {
     if (group === 'practice' && !screen.faults) return [];
     const ordered = group === 'nodes' ? keysByUse(screen.bindings, 'table') : screen.bindings;
     const own = ordered.filter(
       (binding) =>
-        groupsOf(binding).includes(group) &&
+        getKeyGroups(binding).includes(group) &&
         // Some keys work the same in all panes but differently on a page.
         (group !== 'everywhere' || binding.focus.includes(focus)) &&
         (search === '' || isSearchMatch(binding, group, search)),
     );
     if (own.length === 0) return [];
-    const about = group === 'nodes' ? [lineOf(aboutMarks, 'dim')] : [];
+    const about = group === 'nodes' ? [toLine(aboutMarks, 'dim')] : [];
     return [
-      lineOf(` ${group}`, 'bold'),
+      toLine(` ${group}`, 'bold'),
       ...about,
       ...own.flatMap((binding) => bindingLines(binding, screen, columns)),
       blank,
     ];
   };
   const { here, others } = groupsInOrder(screen.bindings, focus);
-  const [near, far] = [here.flatMap(linesOf), others.flatMap(linesOf)];
-  if (near.length + far.length === 0) return [lineOf(` No key matches “${search}”. Esc clears the search.`)];
-  return [...near, ...(far.length === 0 ? [] : [lineOf(' ── on other pages ──', 'dim'), blank, ...far])];
+  const [near, far] = [here.flatMap(groupLines), others.flatMap(groupLines)];
+  if (near.length + far.length === 0) return [toLine(` No key matches “${search}”. Esc clears the search.`)];
+  return [...near, ...(far.length === 0 ? [] : [toLine(' ── on other pages ──', 'dim'), blank, ...far])];
 }

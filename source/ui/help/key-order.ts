@@ -1,9 +1,9 @@
 import type { Binding } from '../core/screen.ts';
 import type { Focus } from '../core/view-state.ts';
-import { groupsOf } from './key-words.ts';
+import { getKeyGroups } from './key-words.ts';
 
 /** The ID does not change when the user rebinds keys, because a binding without a name has fixed keys. */
-export const handleOf = ({ name, keys }: Binding): string => name ?? keys[0] ?? '';
+export const getBindingId = ({ name, keys }: Binding): string => name ?? keys[0] ?? '';
 
 /** The most used keys come first. A key that is not listed goes to the end of "maintain". */
 const tableKeys = {
@@ -19,7 +19,8 @@ const ofTable: readonly string[] = Object.values(tableKeys).flat();
 const moves: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', 'bottom'];
 
 /** Everybody tries the arrow keys, so the first page of the help omits these. */
-export const isMoveKey = (binding: Binding): boolean => moves.includes(handleOf(binding)) && binding.footer === null;
+export const isMoveKey = (binding: Binding): boolean =>
+  moves.includes(getBindingId(binding)) && binding.footer === null;
 
 /** People guess these keys or rarely need them, so they are only shown if there is space. */
 const minor: readonly string[] = [
@@ -28,21 +29,21 @@ const minor: readonly string[] = [
 ];
 
 export const isMinorKey = (binding: Binding): boolean =>
-  minor.includes(handleOf(binding)) && (binding.footer === null || groupsOf(binding).includes('everywhere'));
+  minor.includes(getBindingId(binding)) && (binding.footer === null || getKeyGroups(binding).includes('everywhere'));
 
 export type KeySection = keyof typeof tableKeys | 'own';
 
 export function sectionOfKey(binding: Binding, place: Focus): KeySection {
-  const isShared = groupsOf(binding).some((group) => ['everywhere', 'pages', 'practice'].includes(group));
-  if (place !== 'table') return isShared && !groupsOf(binding).includes('practice') ? 'general' : 'own';
-  const handle = handleOf(binding);
+  const isShared = getKeyGroups(binding).some((group) => ['everywhere', 'pages', 'practice'].includes(group));
+  if (place !== 'table') return isShared && !getKeyGroups(binding).includes('practice') ? 'general' : 'own';
+  const handle = getBindingId(binding);
   if (tableKeys.inspect.includes(handle)) return 'inspect';
   return isShared || isMinorKey(binding) || tableKeys.general.includes(handle) ? 'general' : 'maintain';
 }
 
 /** A lower rank means more use. Outside the table, keys with a footer label count as the most needed. */
 function rankIn(place: Focus, binding: Binding): number {
-  const handle = handleOf(binding);
+  const handle = getBindingId(binding);
   if (isMinorKey(binding)) return 1000 + minor.indexOf(handle);
   if (place === 'table') return ofTable.includes(handle) ? ofTable.indexOf(handle) : ofTable.length;
   if (handle === 'palette') return 0;

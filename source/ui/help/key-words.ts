@@ -83,7 +83,7 @@ export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
 };
 
 /** Returns one help group for each focus of the binding, or a single shared group if it works on many pages. */
-export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
+export function getKeyGroups({ focus, practice }: Binding): readonly KeyGroup[] {
   if (practice) return ['practice'];
   const isElsewhere = focus.includes('log') || focus.includes('dialog');
   if (focus.includes('table') && focus.includes('services') && isElsewhere) return ['everywhere'];
@@ -93,6 +93,6 @@ export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
   // The key works on several wizard pages.
   if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
   const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
-  const groupOf = (owner: Focus): KeyGroup => (isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner]);
-  return [...new Set(focus.map(groupOf))];
+  const getGroup = (owner: Focus): KeyGroup => (isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner]);
+  return [...new Set(focus.map(getGroup))];
 }

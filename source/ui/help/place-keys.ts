@@ -1,10 +1,10 @@
 import { keyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
-import { type Focus, focusOf } from '../core/view-state.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
 import { glyphs } from '../format/cells.ts';
 import { briefly } from '../text/briefly.ts';
-import { blank, type Line, lineOf, span, textOf } from '../text/lines.ts';
+import { blank, type Line, lineToText, span, toLine } from '../text/lines.ts';
 import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from './key-order.ts';
 import { groupOfFocus } from './key-words.ts';
 
@@ -25,7 +25,7 @@ const legend: Line = [
   span(` unhealthy or not responding   ${glyphs.unknown} unknown`, 'dim'),
 ];
 
-function cellsOf(keys: readonly Binding[], place: Focus): readonly Cell[] {
+function buildHelpEntries(keys: readonly Binding[], place: Focus): readonly Cell[] {
   return sections
     .flatMap((section) => {
       const own = keys.filter((binding) => sectionOfKey(binding, place) === section);
@@ -53,23 +53,23 @@ function inColumns(cells: readonly Cell[], count: 1 | 2, rows: number): readonly
 /** Leaves out the least used keys until the others fit. */
 function fitted(keys: readonly Binding[], place: Focus, count: 1 | 2, rows: number): readonly (readonly Cell[])[] {
   for (let shown = keys.length; shown > 0; shown--) {
-    const columns = inColumns(cellsOf(keys.slice(0, shown), place), count, rows);
+    const columns = inColumns(buildHelpEntries(keys.slice(0, shown), place), count, rows);
     if (columns) return columns;
   }
   return [keys.slice(0, 1)];
 }
 
-const labelOf = ({ keys }: Binding): string => keyLabel(keys[0] ?? '');
+const getFirstKeyLabel = ({ keys }: Binding): string => keyLabel(keys[0] ?? '');
 
 function columnLines(screen: Screen, cells: readonly Cell[], columns: number): readonly Line[] {
-  const labels = cells.map((cell) => (cell && typeof cell !== 'string' ? displayWidth(labelOf(cell)) : 0));
+  const labels = cells.map((cell) => (cell && typeof cell !== 'string' ? displayWidth(getFirstKeyLabel(cell)) : 0));
   const width = Math.max(...labels);
   return cells.map((cell) => {
     if (cell === null) return blank;
-    if (typeof cell === 'string') return lineOf(` ${cell}`, 'bold');
+    if (typeof cell === 'string') return toLine(` ${cell}`, 'bold');
     const reason = cell.unavailable?.(screen) ?? null;
     return [
-      span(`  ${toWidth(labelOf(cell), width)}  `, reason === null ? 'accent' : 'dim'),
+      span(`  ${toWidth(getFirstKeyLabel(cell), width)}  `, reason === null ? 'accent' : 'dim'),
       span(briefly(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
     ];
   });
@@ -77,13 +77,13 @@ function columnLines(screen: Screen, cells: readonly Cell[], columns: number): r
 
 /** Lists the keys of the page underneath the help, most used first, in at most `rows` rows. */
 export function placeKeyLines(screen: Screen, columns: number, rows: number): readonly Line[] {
-  const place = focusOf({ ...screen.view.getState(), dialog: 'none' });
+  const place = getFocus({ ...screen.view.getState(), dialog: 'none' });
   const keys = keysByUse(screen.bindings, place).filter(
     (binding) => binding.keys.length > 0 && !isMoveKey(binding) && (!binding.practice || screen.faults !== null),
   );
   const hasLegend = place === 'table' && rows >= 20;
   const room = hasLegend ? rows - 1 : rows;
-  const needed = cellsOf(
+  const needed = buildHelpEntries(
     keys.filter((binding) => !isMinorKey(binding)),
     place,
   ).length;
@@ -92,7 +92,9 @@ export function placeKeyLines(screen: Screen, columns: number, rows: number): re
   const [left = [], right = []] = fitted(keys, place, count, room).map((cells) => columnLines(screen, cells, width));
   const lines = Array.from({ length: Math.max(left.length, right.length) }, (_, row): Line => {
     const [first = blank, second] = [left[row], right[row]];
-    return second ? [...first, span(' '.repeat(Math.max(0, width - displayWidth(textOf(first))))), ...second] : first;
+    return second
+      ? [...first, span(' '.repeat(Math.max(0, width - displayWidth(lineToText(first))))), ...second]
+      : first;
   });
   return hasLegend ? [...lines, ...(lines.length < room ? [blank] : []), legend] : lines;
 }

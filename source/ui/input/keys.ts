@@ -23,7 +23,7 @@ export function splitInput(input: string, key: InkKey): Key[] {
   if (key.eventType === 'release' || key.super || key.hyper || terminalResponsePattern.test(input)) return [];
   // Ink reads two ESC bytes as Alt+Escape, but the user pressed Escape twice or held it.
   if (key.escape) return key.meta ? ['escape', 'escape'] : ['escape'];
-  const name = nameOf(key);
+  const name = getSpecialKeyName(key);
   if (name !== null) return [modifiers(key, true) + name];
   if (key.ctrl || key.meta) return typedKeys(input).map((typed) => modifiers(key, false) + typed);
   return typedKeys(input);
@@ -54,7 +54,7 @@ const namedKeys = [
   ['end', 'end'],
 ] as const;
 
-function nameOf(key: InkKey): Key | null {
+function getSpecialKeyName(key: InkKey): Key | null {
   if (key.tab) return key.shift ? 'backtab' : 'tab';
   return namedKeys.find(([flag]) => key[flag])?.[1] ?? null;
 }

@@ -24,7 +24,7 @@ export function fitting(reason: string, keptIn: string, columns: number): string
 const reportEditProblem = (screen: Screen, reason: string, keptIn: string | undefined): void =>
   screen.showNote(keptIn === undefined ? reason : fitting(reason, keptIn, screen.layout().needs.columns - 2));
 
-async function editOf(screen: Screen, address: string): Promise<void> {
+async function editNodeConfiguration(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
   screen.showNote(`reading the configuration of ${name} …`);
   const result = await screen.sources.editConfiguration.edit(address, name, screen.takeAway.edit);
@@ -36,7 +36,7 @@ const editNode = planned((screen) => {
   if (targetNodes(screen).length === 0) return 'no nodes to show';
   const node = onlyTarget(screen);
   const blocker = node ? readOnly(screen) : 'several nodes are marked; edit one at a time';
-  return blocker ?? (() => node && editOf(screen, node.address));
+  return blocker ?? (() => node && editNodeConfiguration(screen, node.address));
 });
 
 export const applyBindings: readonly Binding[] = [

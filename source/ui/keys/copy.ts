@@ -75,7 +75,7 @@ async function copy(screen: Screen, text: string): Promise<void> {
 }
 
 /** @param getText - returns the text under the cursor, or an empty string if there is none */
-function copying(focus: readonly Focus[], description: string, textOf: (screen: Screen) => string): Binding {
+function copying(focus: readonly Focus[], description: string, getText: (screen: Screen) => string): Binding {
   return {
     name: 'copy',
     keys: ['y'],
@@ -83,10 +83,10 @@ function copying(focus: readonly Focus[], description: string, textOf: (screen: 
     footer: null,
     description,
     unavailable(screen) {
-      const text = textOf(screen);
+      const text = getText(screen);
       return text === '' ? 'nothing to copy here' : findSecretBlocker(screen, text);
     },
-    run: (screen) => void copy(screen, textOf(screen)),
+    run: (screen) => void copy(screen, getText(screen)),
   };
 }
 

@@ -21,7 +21,7 @@ import {
   toFiles,
   writeDeployment,
 } from '../deploy/commands.ts';
-import { deployOf } from '../deploy/deploy-view.ts';
+import { getDeploySession } from '../deploy/deploy-view.ts';
 import { changeChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { openPageField } from '../pages/commands.ts';
 import { movePage } from '../router/content.ts';
@@ -82,7 +82,7 @@ export const deployBindings: readonly Binding[] = [
     name: 'write',
     keys: ['w'],
     footer: 'write the folder',
-    footerNow: (screen) => (deployOf(screen).source.prepared.length > 0 ? 'continue' : 'write the folder'),
+    footerNow: (screen) => (getDeploySession(screen).source.prepared.length > 0 ? 'continue' : 'write the folder'),
     description: 'write the folder; asks before replacing your files',
     run: writeDeployment,
   }),
@@ -100,7 +100,7 @@ export const deployBindings: readonly Binding[] = [
     footer: 'exclude',
     description: 'exclude this machine and continue',
     unavailable: findExcludeMachineBlocker,
-    run: (screen) => deployOf(screen).source.leaveOut(machineAt(screen)?.address ?? ''),
+    run: (screen) => getDeploySession(screen).source.leaveOut(machineAt(screen)?.address ?? ''),
   }),
   on('deploy-run', {
     name: 'add',
@@ -109,7 +109,7 @@ export const deployBindings: readonly Binding[] = [
     footerNow: (screen) => (machineAt(screen)?.isLeftOut ? 'include' : 'try again'),
     description: 'include the machine again, or send it its configuration again',
     unavailable: findRetryMachineBlocker,
-    run: (screen) => deployOf(screen).source.again(machineAt(screen)?.address ?? ''),
+    run: (screen) => getDeploySession(screen).source.again(machineAt(screen)?.address ?? ''),
   }),
   on('deploy-run', {
     name: 'give-up',

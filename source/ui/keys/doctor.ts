@@ -1,6 +1,6 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { commandsOf, type Fix } from '../../domain/doctor/finding.ts';
-import { muteIdOf } from '../../domain/doctor/mute.ts';
+import { type Fix, listRemedyCommands } from '../../domain/doctor/finding.ts';
+import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
 import { kernelLog, serviceLog } from '../../domain/logs/source.ts';
 import { userKey } from '../../domain/own-keys.ts';
@@ -25,12 +25,12 @@ const doctorRow = (screen: Screen) => viewRowAtCursor(screen, 'doctor') as Docto
 const findingAtCursor = (screen: Screen) => doctorRow(screen)?.finding;
 
 /** For a finding about the whole cluster, this is the node selected in the table. */
-const nodeOf = (screen: Screen): string | null => nodeAtCursor(screen, 'doctor') ?? screen.selectedId();
+const getFindingNode = (screen: Screen): string | null => nodeAtCursor(screen, 'doctor') ?? screen.selectedId();
 
 /** Opens the tab, log or resource that shows more about the finding. */
 function openPlace(screen: Screen): void {
   const opens = findingAtCursor(screen)?.opens;
-  const address = nodeOf(screen);
+  const address = getFindingNode(screen);
   if (!opens) return;
   if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;
@@ -49,7 +49,7 @@ const findNoFindingBlocker = (screen: Screen): string | null =>
   findingAtCursor(screen) === undefined ? 'nothing is wrong' : null;
 
 /** Opens the upgrade wizard for only these nodes, on the page where the image is chosen. */
-function openUpgradeOf(screen: Screen, addresses: readonly string[]): void {
+function openUpgradeForNodes(screen: Screen, addresses: readonly string[]): void {
   const leftOut = screen.cluster().nodes.ids.filter((address) => !addresses.includes(address));
   closeAllPages(screen);
   changeChoices(screen, { leftOut });
@@ -58,7 +58,7 @@ function openUpgradeOf(screen: Screen, addresses: readonly string[]): void {
 }
 
 /** Returns the command that the role must allow and the request for the fix, or null if the fix has its own page. */
-function requestOf(fix: Fix, addresses: readonly string[]): readonly [GuardedCommand, ActionRequest] | null {
+function toActionRequest(fix: Fix, addresses: readonly string[]): readonly [GuardedCommand, ActionRequest] | null {
   if (fix.does === 'restart') {
     const targets = addresses.map((address) => ({ address, service: fix.service }));
     return ['service', { kind: 'service', verb: 'restart', targets }];
@@ -74,7 +74,7 @@ const fixAtCursor = planned((screen) => {
   if (!row) return 'nothing is wrong';
   if (!fix) return 'only you can do this: see “what to do”';
   const { addresses } = row;
-  const short = requestOf(fix, addresses);
+  const short = toActionRequest(fix, addresses);
   if (short) {
     const [needs, request] = short;
     return (
@@ -84,7 +84,7 @@ const fixAtCursor = planned((screen) => {
     );
   }
   if (fix.does === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
-  if (fix.does === 'upgrade') return () => openUpgradeOf(screen, addresses);
+  if (fix.does === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
   return findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
 });
 
@@ -106,7 +106,7 @@ const muteAtCursor = planned((screen) => {
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
   const place = finding.node === null ? '' : ` on ${selectNodeNames(screen.cluster())(finding.node)}`;
-  return () => saveMuted(screen, muteIdOf(finding), `muted${place}; ${userKey('unmute', 'M')} unmutes all`);
+  return () => saveMuted(screen, getMuteId(finding), `muted${place}; ${userKey('unmute', 'M')} unmutes all`);
 });
 
 const unmuteAll = planned((screen) =>
@@ -143,7 +143,7 @@ export const doctorBindings: readonly Binding[] = [
     async run(screen) {
       const finding = findingAtCursor(screen);
       if (!finding) return;
-      const commands = commandsOf(finding);
+      const commands = listRemedyCommands(finding);
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
       screen.showNote(await screen.takeAway.copy(text));
     },

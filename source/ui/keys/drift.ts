@@ -9,14 +9,14 @@ import {
   openFile,
 } from '../drift/commands.ts';
 import {
-  assignmentsOf,
   findConversionBlocker,
   findWriteVersionsBlocker,
+  getPatchAssignments,
+  getUntrustedProgram,
   openConversionPage,
   openPatchesField,
   openTrustField,
   openVersions,
-  programOf,
 } from '../drift/drift-page.ts';
 
 export const driftBindings: readonly Binding[] = [
@@ -34,8 +34,8 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'allow',
     description: 'allow the folder’s config command; asks first',
-    urgent: (screen) => programOf(screen) !== null,
-    unavailable: (screen) => (programOf(screen) === null ? 'no program waits to be allowed' : null),
+    urgent: (screen) => getUntrustedProgram(screen) !== null,
+    unavailable: (screen) => (getUntrustedProgram(screen) === null ? 'no program waits to be allowed' : null),
     run: openTrustField,
   },
   {
@@ -105,8 +105,8 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'patches',
     description: 'assign patches to nodes',
-    urgent: (screen) => assignmentsOf(screen)?.isConfirmed === false,
-    unavailable: (screen) => (assignmentsOf(screen) ? null : 'the folder has no patches to assign'),
+    urgent: (screen) => getPatchAssignments(screen)?.isConfirmed === false,
+    unavailable: (screen) => (getPatchAssignments(screen) ? null : 'the folder has no patches to assign'),
     run: openPatchesField,
   },
   {

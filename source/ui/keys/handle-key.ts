@@ -2,7 +2,7 @@ import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { pressAction } from '../actions/actions-page.ts';
 import type { Field } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type Focus, focusOf } from '../core/view-state.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
 import { isText, type Key } from '../input/keys.ts';
 import { editText, isFieldKey, pasteText, type TextFieldState, textField } from '../input/text-field.ts';
 import { changeLog } from '../logs/commands.ts';
@@ -10,7 +10,7 @@ import { logField } from '../logs/fields.ts';
 import { pasteQuery, typeQuery } from '../logs/sources-commands.ts';
 import { changePage } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { movePage, openPageFieldOf } from '../router/content.ts';
+import { getActivePageField, movePage } from '../router/content.ts';
 import { bindingFor } from './keymap.ts';
 
 /** The text field at the bottom of the screen. At most one is open at a time, across all pages. */
@@ -92,7 +92,7 @@ function definedField<F extends Field>(
   };
 }
 
-export function openFieldOf(screen: Screen): OpenField | null {
+export function getActiveField(screen: Screen): OpenField | null {
   const { view } = screen;
   const { dialog, helpField, filterField, log } = view.getState();
   if (dialog === 'help') {
@@ -101,7 +101,7 @@ export function openFieldOf(screen: Screen): OpenField | null {
       searchField(helpField, (field, text) => view.setState({ helpField: field, helpSearch: text, dialogTop: 0 }))
     );
   }
-  const page = openPageFieldOf(screen);
+  const page = getActivePageField(screen);
   if (page) {
     const { name, field, definition } = page;
     const change = (changed: typeof field | null): void => changePage(screen, name, { field: changed });
@@ -132,12 +132,12 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
 export function handleKey(key: Key, screen: Screen, isAlone = true): void {
   if (!leaving.includes(key) && screen.dropsKey()) return;
   if (screen.view.getState().note !== null) screen.view.setState({ note: null });
-  const field = openFieldOf(screen);
+  const field = getActiveField(screen);
   if (field && takesKey(field, key)) {
     field.press(key, isAlone);
     return;
   }
-  const focus = focusOf(screen.view.getState());
+  const focus = getFocus(screen.view.getState());
   const binding = bindingFor(key, focus, screen.bindings);
   if (!binding) {
     handleOther(key, focus, screen);
@@ -152,7 +152,7 @@ export function handleKey(key: Key, screen: Screen, isAlone = true): void {
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */
 export function handlePaste(text: string, screen: Screen): void {
   if (screen.dropsKey()) return;
-  const field = openFieldOf(screen);
+  const field = getActiveField(screen);
   if (field) field.paste(text);
   else if (screen.view.getState().dialog === 'sources') pasteQuery(screen, text);
 }

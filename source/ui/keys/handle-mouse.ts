@@ -1,17 +1,17 @@
 import type { MouseEvent } from '../../terminal/mouse.ts';
 import { hitAt } from '../components/mouse-areas.tsx';
 import type { Screen } from '../core/screen.ts';
-import { focusOf } from '../core/view-state.ts';
+import { getFocus } from '../core/view-state.ts';
 import { panes, shareFor } from '../format/layout.ts';
-import { openPageFieldOf } from '../router/content.ts';
+import { getActivePageField } from '../router/content.ts';
 import { showTab } from '../tabs/commands.ts';
 import type { Press } from '../text/lines.ts';
-import { handleKey, openFieldOf } from './handle-key.ts';
+import { getActiveField, handleKey } from './handle-key.ts';
 import { move, moveIn } from './move.ts';
 
 /** While a text field is open, a click neither adds to the text nor submits it. */
 function press(screen: Screen, what: Press | ((screen: Screen) => void)): void {
-  if (openFieldOf(screen) !== null) return;
+  if (getActiveField(screen) !== null) return;
   if (typeof what === 'string') handleKey(what, screen);
   else if (typeof what === 'object') showTab(screen, what.tab);
   else what(screen);
@@ -21,7 +21,7 @@ function press(screen: Screen, what: Press | ((screen: Screen) => void)): void {
 function clickRow(screen: Screen, steps: number, hadKeys: boolean): void {
   if (steps !== 0 || !hadKeys) move(screen, steps);
   // In this list, Enter applies to the row and not to the text field.
-  else if (openPageFieldOf(screen)?.definition.movesRows) handleKey('enter', screen);
+  else if (getActivePageField(screen)?.definition.movesRows) handleKey('enter', screen);
   else press(screen, 'enter');
 }
 
@@ -48,7 +48,7 @@ function turnWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -
 /** Returns the first screen row of the panes below the table, or null if there is no divider. */
 function lineBelowTable(screen: Screen): number | null {
   const { table, card, log } = screen.layout();
-  const isPane = panes.some((pane) => pane === focusOf(screen.view.getState()));
+  const isPane = panes.some((pane) => pane === getFocus(screen.view.getState()));
   return isPane && table > 0 && card + log > 0 ? 1 + table : null;
 }
 

@@ -12,7 +12,7 @@ import {
 import { pageNames, tabPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
-import { type Focus, focusOf } from '../core/view-state.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
 import { nextSort, reversedSort } from '../format/rows.ts';
 import { isText, type Key } from '../input/keys.ts';
 import { textField } from '../input/text-field.ts';
@@ -20,7 +20,7 @@ import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';
 import { changeLog } from '../logs/commands.ts';
 import { openSources } from '../logs/sources-commands.ts';
 import { pageBindings, toggleWhole } from '../pages/commands.ts';
-import { nodeAtTurn, runOf } from '../pages/run-view.ts';
+import { getRunProgress, nodeAtTurn } from '../pages/run-view.ts';
 import { openPalette } from '../palette/palette-page.ts';
 import { rehearsalBindings } from '../rehearsal/bindings.ts';
 import { requestQuit } from '../run/quit.ts';
@@ -46,9 +46,9 @@ const everywhere: readonly Focus[] = [...panes, 'logs', 'line', 'dialog', 'fault
 const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
 
 /** Opens the faults of the node that `getNode` returns, or else of the selected node. */
-const faultsOf = (nodeOf: (screen: Screen) => string | null | undefined) =>
+const openFaultsAction = (getNode: (screen: Screen) => string | null | undefined) =>
   planned((screen) => {
-    const address = nodeOf(screen) ?? screen.selectedId();
+    const address = getNode(screen) ?? screen.selectedId();
     return address === null ? 'no nodes to show' : () => openFaults(screen, address);
   });
 
@@ -67,7 +67,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['table'],
     footer: 'upgrade',
     footerNow: ({ upgrade }) => {
-      const phase = runOf(upgrade.run.getState())?.state.phase ?? 'ended';
+      const phase = getRunProgress(upgrade.run.getState())?.state.phase ?? 'ended';
       return phase === 'ended' ? 'upgrade' : phase === 'paused' ? 'resume' : 'open run';
     },
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
@@ -250,7 +250,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'cause or repair a fault (practice cluster only)',
     practice: true,
-    ...faultsOf(openedNode),
+    ...openFaultsAction(openedNode),
   },
   {
     name: 'faults',
@@ -259,7 +259,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'cause or repair a fault on the run’s current node',
     practice: true,
-    ...faultsOf(({ upgrade }) => nodeAtTurn(upgrade.run.getState())?.address),
+    ...openFaultsAction(({ upgrade }) => nodeAtTurn(upgrade.run.getState())?.address),
   },
   {
     name: 'quit',
@@ -282,7 +282,7 @@ const ownBindings: readonly Binding[] = [
     focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
     // In a narrow footer, this key would displace Enter.
-    footerNow: (screen) => (focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
+    footerNow: (screen) => (getFocus(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
     description: 'find any action or page',
     run: openPalette,
   },

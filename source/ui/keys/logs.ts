@@ -41,11 +41,11 @@ import { pageSize } from './move.ts';
 
 const logs: readonly Focus[] = ['log', 'logs'];
 
-const viewOf = (screen: Screen): ViewState['log'] => screen.view.getState().log;
+const getLogView = (screen: Screen): ViewState['log'] => screen.view.getState().log;
 
-const notPaused = (screen: Screen): string | null => (viewOf(screen).pause === null ? 'already following' : null);
+const notPaused = (screen: Screen): string | null => (getLogView(screen).pause === null ? 'already following' : null);
 
-const isPaused = (screen: Screen): boolean => viewOf(screen).pause !== null;
+const isPaused = (screen: Screen): boolean => getLogView(screen).pause !== null;
 
 /** Keys for a line appear in the footer only while one is selected, because other keys matter more before that. */
 const whilePaused =
@@ -67,12 +67,12 @@ const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'r
   },
 });
 
-const isSearching = (screen: Screen): boolean => viewOf(screen).search !== '';
+const isSearching = (screen: Screen): boolean => getLogView(screen).search !== '';
 
 const noSearch = (screen: Screen): string | null =>
-  viewOf(screen).search === '' ? `no search yet; press ${userKey('search', '/')} to search` : null;
+  getLogView(screen).search === '' ? `no search yet; press ${userKey('search', '/')} to search` : null;
 
-const wraps = (screen: Screen): string | null => (viewOf(screen).wrap ? 'long lines are wrapped' : null);
+const wraps = (screen: Screen): string | null => (getLogView(screen).wrap ? 'long lines are wrapped' : null);
 
 /** These keys work both in the log pane and in full screen. */
 const reading: readonly Binding[] = [
@@ -173,7 +173,8 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     description: 'scroll long lines left',
-    unavailable: (screen) => wraps(screen) ?? (viewOf(screen).shift === 0 ? 'already at the start of the lines' : null),
+    unavailable: (screen) =>
+      wraps(screen) ?? (getLogView(screen).shift === 0 ? 'already at the start of the lines' : null),
     run: (screen) => shiftLines(screen, -1),
   },
   {
@@ -190,7 +191,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     description: 'toggle raw lines',
-    run: (screen) => changeLog(screen, { raw: !viewOf(screen).raw }),
+    run: (screen) => changeLog(screen, { raw: !getLogView(screen).raw }),
   },
   {
     name: 'go-to-time',

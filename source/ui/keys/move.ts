@@ -1,7 +1,7 @@
 import { type PageName, pageNames } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { serviceIndex } from '../core/services.ts';
-import { chosenService, type Focus, focusOf, moveSelection } from '../core/view-state.ts';
+import { chosenService, type Focus, getFocus, moveSelection } from '../core/view-state.ts';
 import type { Pane } from '../format/layout.ts';
 import { changeLog, pauseAtNewest } from '../logs/commands.ts';
 import { moveChoice } from '../logs/sources-commands.ts';
@@ -70,7 +70,7 @@ export function moveIn(focus: Focus, screen: Screen, steps: number): void {
 }
 
 export function move(screen: Screen, steps: number): void {
-  moveIn(focusOf(screen.view.getState()), screen, steps);
+  moveIn(getFocus(screen.view.getState()), screen, steps);
 }
 
 /** Paging leaves out these lines: headings, titles, rules and one line of overlap. */
@@ -78,7 +78,7 @@ const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 
 
 /** Returns the number of rows that Page Up and Page Down move. */
 export function pageSize(screen: Screen): number {
-  const focus = focusOf(screen.view.getState());
+  const focus = getFocus(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
   if (isPage) return screen.view.getState().dialog === 'none' ? pageLines(screen) : Math.max(1, page - 3);

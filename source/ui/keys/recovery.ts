@@ -13,18 +13,18 @@ import { closePage, topPage } from '../pages/commands.ts';
 import { viewRowAtCursor } from '../pages/view-table.ts';
 import {
   beginRecovery,
+  getRecoverySession,
   openDraft,
   openRecoveryField,
   openSession,
   planTask,
-  sessionOf,
   stopRecovery,
 } from '../recovery/commands.ts';
-import { draftOf, draftRowAt } from '../recovery/plan-page.ts';
+import { draftRowAt, getRecoveryDraft } from '../recovery/plan-page.ts';
 
 /** Returns the task that the footer of the etcd page suggests. */
 function offeredTask(screen: Screen): RecoveryTask | null {
-  if (topPage(screen) !== 'etcd' || sessionOf(screen) !== null) return null;
+  if (topPage(screen) !== 'etcd' || getRecoverySession(screen) !== null) return null;
   if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
   const node = selectedMember(screen);
   return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
@@ -32,7 +32,7 @@ function offeredTask(screen: Screen): RecoveryTask | null {
 
 /** A task's key stays in the footer while its session waits behind another page. */
 function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
-  const isOpen = (screen: Screen): boolean => sessionOf(screen)?.request.task === task;
+  const isOpen = (screen: Screen): boolean => getRecoverySession(screen)?.request.task === task;
   return {
     name: task,
     footer: null,
@@ -110,7 +110,7 @@ const onPlan: readonly Binding[] = [
     footer: 'start',
     description: 'start with these settings',
     ...planned((screen) => {
-      const draft = draftOf(screen);
+      const draft = getRecoveryDraft(screen);
       return draft?.path ? () => beginRecovery(screen, draft) : 'choose a snapshot first';
     }),
   },
@@ -132,7 +132,7 @@ const onSession: readonly Binding[] = [
     focus: ['recovery'],
     footer: 'confirm',
     description: 'answer the question',
-    unavailable: (screen) => (sessionOf(screen)?.question ? null : 'nothing to confirm now'),
+    unavailable: (screen) => (getRecoverySession(screen)?.question ? null : 'nothing to confirm now'),
     run: openRecoveryField,
   },
   {
@@ -155,7 +155,7 @@ const onSession: readonly Binding[] = [
     footer: 'start again',
     description: 'start again after a stop, with new checks and confirmations',
     ...planned((screen) => {
-      const { request, result } = sessionOf(screen) ?? {};
+      const { request, result } = getRecoverySession(screen) ?? {};
       if (!request || !result || result.kind === 'complete') return 'it has not stopped';
       if (request.task === 'replace') return () => beginRecovery(screen, request);
       return () => {

@@ -1,7 +1,7 @@
 import type { Choice } from '../../domain/run/types.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { openPage, pageView, toggleWhole } from '../pages/commands.ts';
-import { choiceKeys, choiceName, isTyped, nodeAtTurn, runOf } from '../pages/run-view.ts';
+import { choiceKeys, choiceName, getRunProgress, isTyped, nodeAtTurn } from '../pages/run-view.ts';
 import {
   beginUncordon,
   choose,
@@ -68,7 +68,7 @@ const onRun: readonly Binding[] = [
     footer: 'pause',
     footerNow: (screen) => (isPaused(screen) ? 'continue' : 'pause'),
     description: 'pause before the next node, or continue',
-    urgent: (screen) => runOf(screen.upgrade.run.getState())?.state.phase === 'paused',
+    urgent: (screen) => getRunProgress(screen.upgrade.run.getState())?.state.phase === 'paused',
     unavailable: findPauseBlocker,
     run: togglePause,
   },
@@ -92,7 +92,8 @@ const onBoth: readonly Binding[] = [
     focus: ['run', 'report'],
     footer: 'checks',
     description: 'show the last preflight results',
-    unavailable: (screen) => (runOf(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet'),
+    unavailable: (screen) =>
+      getRunProgress(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet',
     run: (screen) => openPage(screen, 'sheet'),
   },
   {

@@ -6,7 +6,7 @@ import type { TabChoices } from '../../views/tabs/tab.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changePage, pageView } from '../pages/commands.ts';
 import { chooseInTab } from '../tabs/commands.ts';
-import { sheetOf, sheetRowAtCursor } from '../tabs/tab-state.ts';
+import { getTabSheet, sheetRowAtCursor } from '../tabs/tab-state.ts';
 
 function toggleSecrets(screen: Screen): void {
   const { showsSecrets } = screen.view.getState().node.choices.configuration;
@@ -15,9 +15,9 @@ function toggleSecrets(screen: Screen): void {
 
 /** Values that are hidden on the screen are hidden in these lines too. */
 const shownLines = (screen: Screen): readonly string[] =>
-  (sheetOf(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) => rows.map(({ cells }) => cells[0] ?? ''));
+  (getTabSheet(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) => rows.map(({ cells }) => cells[0] ?? ''));
 
-async function* eachOf(lines: readonly string[]): AsyncIterable<string> {
+async function* toAsyncIterable(lines: readonly string[]): AsyncIterable<string> {
   yield* lines;
 }
 
@@ -25,7 +25,7 @@ async function openPager(screen: Screen): Promise<void> {
   const name = screen.nodeName(screen.view.getState().node.address ?? '');
   const problem = await screen.takeAway.open(
     'pager',
-    eachOf(shownLines(screen)),
+    toAsyncIterable(shownLines(screen)),
     `${name} machine configuration`,
     () => 1,
   );
@@ -105,7 +105,7 @@ export const podBindings: readonly Binding[] = [
 const networkChoices = (screen: Screen): TabChoices['network'] => screen.view.getState().node.choices.network;
 
 const connectionRows = (screen: Screen): readonly SheetRow[] =>
-  sheetOf(screen, 'network')?.sections.find(({ key }) => key === 'connections')?.rows ?? [];
+  getTabSheet(screen, 'network')?.sections.find(({ key }) => key === 'connections')?.rows ?? [];
 
 const nextConnections = { port: 'machine', machine: 'each', each: 'port' } as const;
 
@@ -211,7 +211,7 @@ function findWatchBlocker(screen: Screen): string | null {
 
 /** The sheet has secrets if a note above its rows says that they are hidden or shown. */
 const hasSecrets = (screen: Screen): boolean =>
-  (sheetOf(screen, 'resources')?.notes ?? []).some((note) => note === secretsShown || note === secretsHidden);
+  (getTabSheet(screen, 'resources')?.notes ?? []).some((note) => note === secretsShown || note === secretsHidden);
 
 export const resourcesBindings: readonly Binding[] = [
   {

@@ -7,9 +7,9 @@ import { noServicesText } from '../core/services.ts';
 import { changePage, pageView } from '../pages/commands.ts';
 import { chooseInTab, showTab, showTabLog } from '../tabs/commands.ts';
 import { chooseFiles, showFolder } from '../tabs/files-bindings.ts';
-import { sheetOf, sheetRowAtCursor } from '../tabs/tab-state.ts';
+import { getTabSheet, sheetRowAtCursor } from '../tabs/tab-state.ts';
 
-const serviceOf = (screen: Screen): string | null => sheetRowAtCursor(screen, 'services')?.key ?? null;
+const getSelectedServiceId = (screen: Screen): string | null => sheetRowAtCursor(screen, 'services')?.key ?? null;
 
 /** Reads all events of a service and shows them on the full page. */
 function openEvents(screen: Screen, opened: string): void {
@@ -19,11 +19,11 @@ function openEvents(screen: Screen, opened: string): void {
 
 const toService = (act: (screen: Screen, service: string) => void) =>
   planned((screen) => {
-    const service = serviceOf(screen);
-    return service === null ? noServicesText(screen, addressOf(screen)) : () => act(screen, service);
+    const service = getSelectedServiceId(screen);
+    return service === null ? noServicesText(screen, getOpenNodeAddress(screen)) : () => act(screen, service);
   });
 
-const addressOf = (screen: Screen): string => screen.view.getState().node.address ?? '';
+const getOpenNodeAddress = (screen: Screen): string => screen.view.getState().node.address ?? '';
 
 function order(key: string, verb: ServiceVerb): Binding {
   return {
@@ -53,7 +53,7 @@ export const servicesBindings: readonly Binding[] = [
     focus: ['node-services'],
     footer: 'log',
     description: 'open the selected service’s log',
-    ...toService((screen, service) => showTabLog(screen, serviceLog(addressOf(screen), service))),
+    ...toService((screen, service) => showTabLog(screen, serviceLog(getOpenNodeAddress(screen), service))),
   },
   order('R', 'restart'),
   order('U', 'start'),
@@ -82,7 +82,7 @@ export const disksBindings: readonly Binding[] = [
 /** For a pod, returns its first running container, or else its first container. Otherwise returns the selected row. */
 function containerAtCursor(screen: Screen): SheetRow | null {
   const row = sheetRowAtCursor(screen, 'containers');
-  const rows = sheetOf(screen, 'containers')?.sections.flatMap((section) => section.rows) ?? [];
+  const rows = getTabSheet(screen, 'containers')?.sections.flatMap((section) => section.rows) ?? [];
   const own = rows.filter(({ key, depth }) => depth === 1 && key.startsWith(`${row?.key}:`));
   return own.find(({ tone }) => tone !== 'dim') ?? own[0] ?? row;
 }
@@ -92,8 +92,8 @@ function logAtCursor(screen: Screen) {
   const row = containerAtCursor(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
-  if (kind === 'talos') return serviceLog(addressOf(screen), id);
-  return kind === 'pod' && row?.depth === 1 ? containerLog(addressOf(screen), id) : null;
+  if (kind === 'talos') return serviceLog(getOpenNodeAddress(screen), id);
+  return kind === 'pod' && row?.depth === 1 ? containerLog(getOpenNodeAddress(screen), id) : null;
 }
 
 export const containersBindings: readonly Binding[] = [
@@ -112,7 +112,7 @@ export const containersBindings: readonly Binding[] = [
 
 function openPlace(screen: Screen, opens: Opens): void {
   if ('log' in opens) {
-    showTabLog(screen, serviceLog(addressOf(screen), opens.log));
+    showTabLog(screen, serviceLog(getOpenNodeAddress(screen), opens.log));
     return;
   }
   if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });

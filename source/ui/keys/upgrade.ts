@@ -4,7 +4,7 @@ import { stepPages, type WizardPage, wizardPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
 import { closePage, leavePage, openPage } from '../pages/commands.ts';
-import { findRunStartBlocker, goToPage, upgradeViewOf } from '../pages/upgrade-view.ts';
+import { findRunStartBlocker, getUpgradeView, goToPage } from '../pages/upgrade-view.ts';
 import { beginPower, findPowerStartBlocker, refreshPower, wantTask } from '../power/commands.ts';
 import { beginUncordon, findRunUncordonBlocker, startPlannedRun } from '../run/commands.ts';
 import {
@@ -74,7 +74,7 @@ function start(screen: Screen): void {
   const first = kubernetesFirst(screen);
   if (chosenKubernetes(screen)) {
     beginPower(screen);
-    if (upgradeViewOf(screen).page === 'run') forgetKubernetes(screen);
+    if (getUpgradeView(screen).page === 'run') forgetKubernetes(screen);
   } else if (first) openKubernetes(screen, upgradeTowards(screen, first.to));
   else startPlannedRun(screen);
 }

@@ -1,4 +1,4 @@
-import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
+import { getViewDefinition, type ViewName, viewNames } from '../../views/views.ts';
 import { contextsBindings } from '../contexts/contexts-page.ts';
 import { pageOfTab } from '../core/page-names.ts';
 import type { Binding, Screen } from '../core/screen.ts';
@@ -6,9 +6,16 @@ import type { Focus } from '../core/view-state.ts';
 import { extensionsBindings } from '../extensions/extensions-page.ts';
 import { panes } from '../format/layout.ts';
 import { openFilterField, pageView } from '../pages/commands.ts';
-import { readingsOf, tableOf, viewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewReadings, viewRowAtCursor } from '../pages/view-table.ts';
 import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
-import { beginViewAction, copyRow, findViewLogBlocker, openView, outlookOf, showViewLog } from '../views/commands.ts';
+import {
+  beginViewAction,
+  copyRow,
+  findViewLogBlocker,
+  openView,
+  previewViewAction,
+  showViewLog,
+} from '../views/commands.ts';
 import { doctorBindings } from './doctor.ts';
 import { driftBindings } from './drift.ts';
 import { isTimelineOffered, timelineBindings } from './timeline.ts';
@@ -29,7 +36,7 @@ const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> 
 };
 
 function opener(name: ViewName): Binding {
-  const { title, key, keyName, description, isOfAll, isWanted, yields } = viewOf(name);
+  const { title, key, keyName, description, isOfAll, isWanted, yields } = getViewDefinition(name);
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
   return {
     name: keyName,
@@ -47,7 +54,7 @@ function opener(name: ViewName): Binding {
 
 /** Creates the keys for the actions, log and filter that the view declares. */
 function declaredBindings(name: ViewName): readonly Binding[] {
-  const { actions, log, tab, filter } = viewOf(name);
+  const { actions, log, tab, filter } = getViewDefinition(name);
   const places: readonly Focus[] = tab ? [name, pageOfTab(tab)] : [name];
   return [
     ...actions.map(
@@ -57,8 +64,8 @@ function declaredBindings(name: ViewName): readonly Binding[] {
         focus: places,
         footer: action.footer,
         description: action.description,
-        urgent: (screen) => action.isRemedy === true && outlookOf(screen, name, action).why === null,
-        unavailable: (screen) => outlookOf(screen, name, action).why,
+        urgent: (screen) => action.isRemedy === true && previewViewAction(screen, name, action).why === null,
+        unavailable: (screen) => previewViewAction(screen, name, action).why,
         run: (screen) => beginViewAction(screen, name, action),
       }),
     ),
@@ -85,7 +92,7 @@ function declaredBindings(name: ViewName): readonly Binding[] {
             footer: 'filter',
             description: filter,
             unavailable: (screen) =>
-              tableOf(screen, name).rows.length === 0 && pageView(screen, name).filter === ''
+              getFilteredViewTable(screen, name).rows.length === 0 && pageView(screen, name).filter === ''
                 ? 'no rows to filter'
                 : null,
             run: (screen) => openFilterField(screen, name),
@@ -102,7 +109,7 @@ const commonBindings = (name: ViewName): readonly Binding[] => [
     focus: [name],
     footer: null,
     description: 'copy this row as text',
-    unavailable: (screen) => (viewRowAtCursor(screen, name) === undefined ? viewOf(name).none : null),
+    unavailable: (screen) => (viewRowAtCursor(screen, name) === undefined ? getViewDefinition(name).none : null),
     run: (screen) => void copyRow(screen, name),
   },
   {
@@ -110,12 +117,12 @@ const commonBindings = (name: ViewName): readonly Binding[] => [
     keys: ['r'],
     focus: [name],
     footer: 'refresh',
-    description: viewOf(name).refresh,
-    run: (screen) => readingsOf(screen, name).refresh(),
+    description: getViewDefinition(name).refresh,
+    run: (screen) => getViewReadings(screen, name).refresh(),
   },
 ];
 
-function bindingsOf(name: ViewName): readonly Binding[] {
+function createViewBindings(name: ViewName): readonly Binding[] {
   const own = ownBindings[name] ?? [];
   const taken = own.filter(({ focus }) => focus.includes(name)).flatMap(({ keys }) => keys);
   return [
@@ -126,4 +133,4 @@ function bindingsOf(name: ViewName): readonly Binding[] {
   ];
 }
 
-export const viewBindings = viewNames.flatMap(bindingsOf);
+export const viewBindings = viewNames.flatMap(createViewBindings);

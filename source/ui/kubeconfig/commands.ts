@@ -9,7 +9,7 @@ import type { Screen } from '../core/screen.ts';
 import { type ChoiceRow, submitChoice } from '../pages/choice-rows.ts';
 import { openPage, openPageField, pageView } from '../pages/commands.ts';
 
-const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
+const toFormValues = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
   ...wishes,
   typed: paths[wishes.way],
 });
@@ -18,7 +18,7 @@ const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
 export function changeKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
-  screen.sources.files.kubeconfig.look(wantedOf(view));
+  screen.sources.files.kubeconfig.look(toFormValues(view));
 }
 
 function currentText(screen: Screen): string {
@@ -50,7 +50,7 @@ function contextNames(screen: Screen): { readonly value: string; readonly text: 
   };
 }
 
-export function settingsOf(screen: Screen): readonly ChoiceRow<Partial<KubeconfigView>>[] {
+export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partial<KubeconfigView>>[] {
   const { paths, wishes } = screen.view.getState().kubeconfig;
   const { way, makesCurrent, overwrites } = wishes;
   const wish = (change: Partial<Wishes>): Partial<KubeconfigView> => ({ wishes: { ...wishes, ...change } });
@@ -105,7 +105,7 @@ export function settingsOf(screen: Screen): readonly ChoiceRow<Partial<Kubeconfi
 }
 
 export function settingAtCursor(screen: Screen): ChoiceRow<Partial<KubeconfigView>> | undefined {
-  const settings = settingsOf(screen);
+  const settings = kubeconfigSettingRows(screen);
   const { cursor } = pageView(screen, 'kubeconfig');
   return settings.find(({ key }) => key === cursor) ?? settings[0];
 }
@@ -120,7 +120,7 @@ export function openKubeconfigPage(screen: Screen): void {
   const view: KubeconfigView = { ...initialKubeconfig, paths: kubeconfig.paths() };
   screen.view.setState({ kubeconfig: view });
   openPage(screen, 'kubeconfig');
-  kubeconfig.open(wantedOf(view));
+  kubeconfig.open(toFormValues(view));
 }
 
 export function findKubeconfigWriteBlocker(screen: Screen): string | null {
@@ -158,5 +158,7 @@ export function writeKubeconfig(screen: Screen): void {
 }
 
 export function submitField(screen: Screen, field: PageField): void {
-  submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) => changeKubeconfigView(screen, change));
+  submitChoice(screen, 'kubeconfig', kubeconfigSettingRows(screen), field, (change) =>
+    changeKubeconfigView(screen, change),
+  );
 }

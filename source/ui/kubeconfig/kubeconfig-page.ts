@@ -15,14 +15,14 @@ import { changeChoice, choiceLines, findChoiceBlocker } from '../pages/choice-ro
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, lineOf, paragraphs, span, statusGlyphs, type Tone } from '../text/lines.ts';
+import { hanging, type Line, labelled, paragraphs, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
 import {
   changeKubeconfigView,
   findKubeconfigBlocker,
   findKubeconfigWriteBlocker,
+  kubeconfigSettingRows,
   openKubeconfigPage,
   settingAtCursor,
-  settingsOf,
   submitField,
   writeKubeconfig,
   writeKubeconfigNow,
@@ -95,7 +95,7 @@ function resultLines(screen: Screen, columns: number): readonly Line[] {
 
 const tryAgain = 'leave this page and try again';
 
-function detailsOf(screen: Screen, columns: number): readonly Line[] {
+function kubeconfigDetailLines(screen: Screen, columns: number): readonly Line[] {
   const state = screen.sources.files.kubeconfig.getState();
   const inspection = state.look;
   const isWritten = screen.view.getState().kubeconfig.written !== null;
@@ -111,7 +111,7 @@ function detailsOf(screen: Screen, columns: number): readonly Line[] {
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const settings = settingsOf(screen);
+  const settings = kubeconfigSettingRows(screen);
   const files = screen.sources.files.kubeconfig.getState();
   const { written, problem } = screen.view.getState().kubeconfig;
   const [message, tone] =
@@ -119,12 +119,12 @@ function content(screen: Screen, columns: number): PageContent {
       ? describeStatus(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
-    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [span(` ${sanitizeLine(message)}`, tone)]],
+    head: [toLine(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [span(` ${sanitizeLine(message)}`, tone)]],
     gapAfter: 2,
     rows: choiceLines(settings),
     keys: settings.map(({ key }) => key),
     title: tone === 'blocked' ? 'why' : written === null ? 'what writing changes' : 'what was written',
-    details: detailsOf(screen, columns),
+    details: kubeconfigDetailLines(screen, columns),
   };
 }
 

@@ -6,7 +6,7 @@ import { sliceColumns } from '../../text/width.ts';
 import { initialLogView, type LogView, samePlace } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { logLineAt, markText } from './format.ts';
-import { bodyOf } from './line-rows.ts';
+import { buildLineBody } from './line-rows.ts';
 import { keptMarks, linePlacesIn, nextMark, takenPlaces, toggled } from './range.ts';
 import { describeLevelFilter } from './title.ts';
 
@@ -14,27 +14,27 @@ export function changeLog(screen: Screen, change: Partial<LogView>): void {
   screen.view.setState((view) => ({ log: { ...view.log, ...change } }));
 }
 
-const logOf = (screen: Screen): LogView => screen.view.getState().log;
+const getLogView = (screen: Screen): LogView => screen.view.getState().log;
 
 /** Pauses the log with the cursor on this line. */
 export function goTo(screen: Screen, place: LinePlace): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   changeLog(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), place) });
 }
 
 /** While the log is following, keys for a line act on the newest one, so the log is paused there first. */
 export function pauseAtNewest(screen: Screen): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   if (!log.pause) changeLog(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
 }
 
 export function findLineActionBlocker(screen: Screen): string | null {
-  return screen.reader.lines(logOf(screen)).before(null, 1).length > 0 ? null : 'no lines here yet';
+  return screen.reader.lines(getLogView(screen)).before(null, 1).length > 0 ? null : 'no lines here yet';
 }
 
 /** Jumps to the next match below or above. Lines that have not been scanned yet may contain more. */
 export function goToHit(screen: Screen, direction: 1 | -1): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   // While following, the search goes up, because there is nothing below the newest line.
   const searchDirection = log.pause ? direction : -1;
   const hit = screen.reader.nextHit(log, screen.reader.cursor(log), searchDirection);
@@ -46,7 +46,7 @@ export function goToHit(screen: Screen, direction: 1 | -1): void {
 }
 
 export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
@@ -59,7 +59,7 @@ export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string 
 const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
 
 export function cycleLevel(screen: Screen): void {
-  const level = nextLevels[logOf(screen).level];
+  const level = nextLevels[getLogView(screen).level];
   changeLog(screen, { level });
   screen.showNote(
     level === 0 ? 'lines of every level' : `${describeLevelFilter(level)} only, including their continuation lines`,
@@ -70,32 +70,32 @@ const nextTimes = { local: 'utc', utc: 'relative', relative: 'local' } as const;
 const timeModeLabels = { local: 'local times', utc: 'times in UTC', relative: 'times as age' } as const;
 
 export function cycleTimes(screen: Screen): void {
-  const times = nextTimes[logOf(screen).times];
+  const times = nextTimes[getLogView(screen).times];
   changeLog(screen, { times });
   screen.showNote(timeModeLabels[times]);
 }
 
 export function toggleWrap(screen: Screen): void {
-  const { wrap } = logOf(screen);
+  const { wrap } = getLogView(screen);
   changeLog(screen, { wrap: !wrap, shift: 0 });
 }
 
 const shiftStep = 20;
 
 export function findScrollRightBlocker(screen: Screen): string | null {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const { places } = screen.reader.page(log, screen.logSize());
   const start = log.shift + shiftStep;
   const goesOn = places.some((place) => {
     const line = logLineAt(place);
-    const { text } = bodyOf(line.text, line, log.raw);
+    const { text } = buildLineBody(line.text, line, log.raw);
     return sliceColumns(text, start, 1).from < text.length;
   });
   return goesOn ? null : 'already at the end of the lines';
 }
 
 export function shiftLines(screen: Screen, direction: 1 | -1): void {
-  const { shift } = logOf(screen);
+  const { shift } = getLogView(screen);
   changeLog(screen, { shift: Math.max(0, shift + direction * shiftStep) });
 }
 
@@ -105,7 +105,7 @@ export function followAgain(screen: Screen): void {
 
 /** The cursor is pinned, so that the details page keeps showing the same line. */
 export function openLine(screen: Screen): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
   if (!log.pause || !cursor) return;
   changeLog(screen, { pause: { ...log.pause, cursor } });
@@ -113,30 +113,30 @@ export function openLine(screen: Screen): void {
 }
 
 export function toggleMark(screen: Screen): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
   if (cursor) changeLog(screen, { marks: toggled(keptMarks(screen.reader.archive, log), cursor) });
 }
 
 export function findNoMarksBlocker(screen: Screen): string | null {
-  return keptMarks(screen.reader.archive, logOf(screen)).length > 0
+  return keptMarks(screen.reader.archive, getLogView(screen)).length > 0
     ? null
     : `no marked lines; press ${userKey('mark-line', 'm')} to mark one`;
 }
 
 export function goToMark(screen: Screen): void {
-  const mark = nextMark(screen.reader, logOf(screen));
+  const mark = nextMark(screen.reader, getLogView(screen));
   if (mark) goTo(screen, mark);
 }
 
 export function toggleRange(screen: Screen): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   changeLog(screen, { rangeFrom: log.rangeFrom ? null : screen.reader.cursor(log) });
 }
 
 /** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
 export function stepBack(screen: Screen): boolean {
-  const { rangeFrom, search, filter, level } = logOf(screen);
+  const { rangeFrom, search, filter, level } = getLogView(screen);
   if (rangeFrom) changeLog(screen, { rangeFrom: null });
   else if (search !== '') changeLog(screen, { search: '' });
   else if (filter !== '' || level > 0) changeLog(screen, { filter: '', level: initialLogView.level });
@@ -161,14 +161,14 @@ function createTaker(screen: Screen): (place: LinePlace) => string {
   };
 }
 
-function* textsOf(screen: Screen, places: Iterable<LinePlace>): Generator<string> {
+function* exportLineTexts(screen: Screen, places: Iterable<LinePlace>): Generator<string> {
   const take = createTaker(screen);
   for (const place of places) yield take(place);
 }
 
 /** If this is true, only the selected or marked lines are copied or saved. */
 export function hasChosen(screen: Screen): boolean {
-  return logOf(screen).rangeFrom !== null || findNoMarksBlocker(screen) === null;
+  return getLogView(screen).rangeFrom !== null || findNoMarksBlocker(screen) === null;
 }
 
 /**
@@ -177,10 +177,10 @@ export function hasChosen(screen: Screen): boolean {
  */
 export async function* linesToTake(screen: Screen, everything: boolean): AsyncGenerator<string> {
   const { reader } = screen;
-  const log = logOf(screen);
-  if (everything) yield* textsOf(screen, linePlacesIn(reader.everything));
-  else if (hasChosen(screen)) yield* textsOf(screen, takenPlaces(reader, log));
-  else yield* textsOf(screen, linePlacesIn(await reader.allLines(log)));
+  const log = getLogView(screen);
+  if (everything) yield* exportLineTexts(screen, linePlacesIn(reader.everything));
+  else if (hasChosen(screen)) yield* exportLineTexts(screen, takenPlaces(reader, log));
+  else yield* exportLineTexts(screen, linePlacesIn(await reader.allLines(log)));
 }
 
 export function findCopyLinesBlocker(screen: Screen): string | null {
@@ -192,9 +192,9 @@ const maxCopiedLines = 100_000;
 
 export async function copyLines(screen: Screen): Promise<void> {
   if (!hasChosen(screen)) pauseAtNewest(screen);
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const texts: string[] = [];
-  for (const text of textsOf(screen, takenPlaces(screen.reader, log))) {
+  for (const text of exportLineTexts(screen, takenPlaces(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
@@ -206,13 +206,13 @@ export async function copyLines(screen: Screen): Promise<void> {
 }
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
-  const cursor = screen.reader.cursor(logOf(screen));
+  const cursor = screen.reader.cursor(getLogView(screen));
   if (cursor) screen.showNote(await screen.takeAway.copy(`${createTaker(screen)(cursor)}\n`));
 }
 
 /** Shows the next or previous line on the line details page. */
 export function stepLine(screen: Screen, direction: 1 | -1): void {
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
   if (!cursor) return;
   const order = screen.reader.lines(log);
@@ -236,7 +236,7 @@ export function takenTitle(screen: Screen): string {
 /** Opens the filtered lines in a pager or editor, at the selected line or, while following, at the last one. */
 export async function openLines(screen: Screen, program: 'pager' | 'editor'): Promise<void> {
   const { reader } = screen;
-  const log = logOf(screen);
+  const log = getLogView(screen);
   const cursor = reader.cursor(log);
   const take = createTaker(screen);
   let at = 0;

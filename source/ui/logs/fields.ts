@@ -22,7 +22,7 @@ export function openField(screen: Screen, kind: LogFieldKind): void {
   changeLog(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
 }
 
-function problemOf(kind: LogFieldKind, text: string): string | null {
+function findInputError(kind: LogFieldKind, text: string): string | null {
   const read = kind === 'search' ? readPattern(text) : kind === 'filter' ? readFilter(text) : null;
   return read !== null && 'problem' in read ? read.problem : null;
 }
@@ -30,7 +30,7 @@ function problemOf(kind: LogFieldKind, text: string): string | null {
 /** A search or filter applies while the user types. Invalid text changes nothing. */
 function applyText(screen: Screen, field: LogField): void {
   const { state } = field;
-  const problem = problemOf(field.kind, state.text);
+  const problem = findInputError(field.kind, state.text);
   changeLog(screen, { field: { ...field, problem } });
   if (problem !== null) return;
   if (field.kind === 'filter') changeLog(screen, { filter: state.text });

@@ -6,7 +6,7 @@ import { sourceKey } from '../../domain/logs/source.ts';
 import { clockText, shortClockText } from '../../domain/logs/times.ts';
 import { clip, displayWidth, graphemes, padEnd, toWidth } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
-import { type Body, bodyOf, wrappedHeight } from './line-rows.ts';
+import { type Body, buildLineBody, wrappedHeight } from './line-rows.ts';
 import { maxSourceLabelWidth, type SourceName } from './source-names.ts';
 
 /** Widths are in terminal columns. */
@@ -35,7 +35,7 @@ const timeWidths = { short: 8, long: 12 };
 /** A line of 64 KiB must not fill more than the screen. */
 export const maxWrappedRows = 200;
 
-function timeWidthOf(columns: number): number {
+function getTimeWidth(columns: number): number {
   if (columns < narrow.withoutTime) return 0;
   return columns < narrow.withoutMilliseconds ? timeWidths.short : timeWidths.long;
 }
@@ -44,7 +44,7 @@ function timeWidthOf(columns: number): number {
  * @param names - the names of the visible logs, by `sourceKey`
  * @param size - the space for log lines, without the title and the error line
  */
-export function formatOf(
+export function computeLogLayout(
   view: LogView,
   names: LogFormat['names'],
   size: { readonly columns: number; readonly rows: number },
@@ -53,7 +53,7 @@ export function formatOf(
   const { columns, rows } = size;
   const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
   const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxSourceLabelWidth, Math.floor(columns / 4));
-  const timeWidth = view.raw ? 0 : timeWidthOf(columns);
+  const timeWidth = view.raw ? 0 : getTimeWidth(columns);
   const before =
     signWidth +
     (timeWidth === 0 ? 0 : timeWidth + gap) +
@@ -71,11 +71,11 @@ export function logLineAt({ ring, line }: LinePlace): LogLine & { readonly text:
 
 export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
   const line = logLineAt(place);
-  return bodyOf(line.text, line, view.raw);
+  return buildLineBody(line.text, line, view.raw);
 }
 
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
-export function heightsOf(format: LogFormat): (place: LinePlace) => number {
+export function createLineHeightGetter(format: LogFormat): (place: LinePlace) => number {
   if (!format.view.wrap) return () => 1;
   const maxRows = Math.min(maxWrappedRows, format.rows);
   return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, maxRows));
@@ -105,7 +105,7 @@ function nameText(text: string, columns: number): string {
   return padEnd(clip(text, columns - displayWidth(end)) + end, columns);
 }
 
-export function headOf({ ring }: LinePlace, line: LogLine, format: LogFormat): LineHead {
+export function buildLinePrefix({ ring }: LinePlace, line: LogLine, format: LogFormat): LineHead {
   const name = format.sourceWidth === 0 ? null : (format.names.get(sourceKey(ring.source)) ?? null);
   return {
     time: timeText(line.time, format),

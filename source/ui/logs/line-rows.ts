@@ -23,14 +23,14 @@ export interface Body {
 const betweenParts = '  ';
 
 /** Joins the message and the remaining fields. With `raw`, the original line is used instead. */
-export function bodyOf(text: string, { message, rest }: LogLine, raw: boolean): Body {
+export function buildLineBody(text: string, { message, rest }: LogLine, raw: boolean): Body {
   if (raw) return { text, messageEnd: text.length };
   if (rest === '') return { text: message, messageEnd: message.length };
   const first = message === '' ? '' : message + betweenParts;
   return { text: first + rest, messageEnd: first.length };
 }
 
-function boundsOf(text: string, { from, to }: Range): readonly number[] {
+function listGraphemeBoundaries(text: string, { from, to }: Range): readonly number[] {
   const bounds = [from];
   for (const character of graphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
   return bounds;
@@ -44,7 +44,7 @@ function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly 
   const own = hits.filter(({ from, to }) => from < row.to && to > row.from);
   const isPlain = !/[^\x20-\x7e]/.test(text.slice(row.from, row.to));
   if (own.length === 0 || isPlain) return own;
-  const bounds = boundsOf(text, row);
+  const bounds = listGraphemeBoundaries(text, row);
   return own.map(({ from, to }) => ({
     from: bounds.findLast((bound) => bound <= from) ?? row.from,
     to: bounds.find((bound) => bound >= to) ?? row.to,

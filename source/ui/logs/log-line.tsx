@@ -7,7 +7,7 @@ import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
 import type { Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
-import { blank, type Line, lineOf, span } from '../text/lines.ts';
+import { blank, type Line, span, toLine } from '../text/lines.ts';
 import { logLineAt, markText } from './format.ts';
 
 const labelWidth = 10;
@@ -29,10 +29,10 @@ const block = (heading: string, text: string, columns: number, split = (all: str
     ? []
     : [
         blank,
-        lineOf(` ${heading}`, 'dim'),
+        toLine(` ${heading}`, 'dim'),
         ...split(text)
           .flatMap((part) => wrapWords(part, columns - 4))
-          .map((line) => lineOf(`   ${line}`)),
+          .map((line) => toLine(`   ${line}`)),
       ];
 
 /** Splits before each `key=` that is not in quotes, and before the Go caller (`file.go:123`). */
@@ -45,7 +45,7 @@ export function eachField(text: string): string[] {
   return fields;
 }
 
-function linesOf(place: LinePlace, nodeName: string, columns: number): readonly Line[] {
+function detailLines(place: LinePlace, nodeName: string, columns: number): readonly Line[] {
   const { source } = place.ring;
   const head = [
     ...labelled('node', `${nodeName} (${source.address})`, columns),
@@ -69,7 +69,7 @@ function linesOf(place: LinePlace, nodeName: string, columns: number): readonly 
 export function logLineLines(screen: Screen, columns: number): readonly Line[] {
   const { pause } = screen.view.getState().log;
   if (!pause) return [];
-  return linesOf(pause.cursor, screen.nodeName(pause.cursor.ring.source.address), columns);
+  return detailLines(pause.cursor, screen.nodeName(pause.cursor.ring.source.address), columns);
 }
 
 export interface LogLineProps {

@@ -8,7 +8,7 @@ import { PaneLines, type PaneProps, Rule } from '../components/lines.tsx';
 import { notchOfText, useMouseArea } from '../components/mouse-areas.tsx';
 import { type LogPage, type LogView, samePlace } from '../core/log-view.ts';
 import { useCluster, useLog, useReader, useSelectedNode, useView } from '../core/stores.tsx';
-import { hanging, lineOf } from '../text/lines.ts';
+import { hanging, toLine } from '../text/lines.ts';
 import { goTo } from './commands.ts';
 import type { LogFormat } from './format.ts';
 import { createDrawer, LogRow } from './log-row.tsx';
@@ -116,7 +116,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
       {log.sources.length === 0 ? (
         <NoLog columns={columns} rows={Math.max(1, rows - 1)} />
       ) : page.places.length === 0 ? (
-        <PaneLines lines={[lineOf(placeholder(), 'dim')]} columns={columns} />
+        <PaneLines lines={[toLine(placeholder(), 'dim')]} columns={columns} />
       ) : (
         <Lines page={page} format={format} view={view} focused={focused} />
       )}

@@ -9,8 +9,8 @@ import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
-import { headOf, type LineHead, type LogFormat, logLineAt, markText, maxWrappedRows } from './format.ts';
-import { bodyOf, cutRow, type LogSpan, type LogSpanRow, wrapRows } from './line-rows.ts';
+import { buildLinePrefix, type LineHead, type LogFormat, logLineAt, markText, maxWrappedRows } from './format.ts';
+import { buildLineBody, cutRow, type LogSpan, type LogSpanRow, wrapRows } from './line-rows.ts';
 
 interface DrawnLine {
   readonly head: LineHead;
@@ -55,10 +55,10 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
       return { mark: whose === '' || text.startsWith(whose) ? text : `${whose}: ${text}` };
     }
     const line = logLineAt(place);
-    const body = bodyOf(line.text, line, view.raw);
+    const body = buildLineBody(line.text, line, view.raw);
     const hits = reader.hitsIn(view, body.text);
     return {
-      head: headOf(place, line, format),
+      head: buildLinePrefix(place, line, format),
       level: line.level,
       rows: view.wrap
         ? wrapRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
@@ -104,7 +104,7 @@ interface LogRowProps extends LineSigns {
   readonly focused: boolean;
 }
 
-function signOf({ isCursor, isChosen, isMarked }: LineSigns, drawn: Drawn): string {
+function getGutterGlyph({ isCursor, isChosen, isMarked }: LineSigns, drawn: Drawn): string {
   if (isCursor) return isMarked ? '◆' : '▸';
   if (isChosen) return '┃';
   if (isMarked) return '●';
@@ -143,7 +143,7 @@ function getSpanKey(row: LogSpanRow, index: number): string {
 
 /** Shows one screen row of a log line, and re-renders only if that row changes. */
 export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...signs }: LogRowProps): ReactElement {
-  const sign = row === 0 ? signOf(signs, drawn) : signs.isChosen ? '┃' : ' ';
+  const sign = row === 0 ? getGutterGlyph(signs, drawn) : signs.isChosen ? '┃' : ' ';
   if ('mark' in drawn) {
     return (
       <Text dimColor wrap="truncate">

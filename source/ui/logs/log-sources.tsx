@@ -26,20 +26,20 @@ const maxNameWidth = 64;
 const placeWidth = 30;
 
 /** Node names are aligned in one column, which moves right to make space for long container names. */
-function nameWidthOf(choices: readonly LogChoice[], columns: number): number {
+function getNameWidth(choices: readonly LogChoice[], columns: number): number {
   const maxLength = choices.reduce((max, { name }) => Math.max(max, name.length), 0);
   return Math.max(usualName, Math.min(maxLength, maxNameWidth, columns - placeWidth));
 }
 
 const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
-function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
+function getCheckboxText(one: LogChoice, chosen: ReadonlySet<string>): string {
   if (one.sources.length === 0) return '   ';
   return boxes[chosenPart(one, chosen)];
 }
 
 /** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
-function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns: number): Line {
+function choiceLabelLine({ name, place, sources }: LogChoice, nameWidth: number, columns: number): Line {
   // The count is omitted if it would only repeat the number in a label like "12 nodes".
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
@@ -48,7 +48,7 @@ function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns
 }
 
 /** Decides what fits into this many rows. The field and one line of the list take priority. */
-function partsOf(rows: number): {
+function layoutPicker(rows: number): {
   readonly hasTitle: boolean;
   readonly hasPart: boolean;
   readonly list: number;
@@ -66,12 +66,12 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
   const choices = screen.choices();
   const previousTop = useRef(0);
   const heights = choices.map(() => 1);
-  const { hasTitle, hasPart, list } = partsOf(rows);
+  const { hasTitle, hasPart, list } = layoutPicker(rows);
   const { top, end } = windowAround(heights, picker.cursor, previousTop.current, list);
   previousTop.current = top;
   const chosen = new Set(picker.chosen.map(sourceKey));
   const room = columns - ' ▸ [x] '.length - 1;
-  const nameWidth = nameWidthOf(choices, room);
+  const nameWidth = getNameWidth(choices, room);
   const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;
   const part = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
   return (
@@ -84,10 +84,10 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
         ) : null}
         {choices.slice(top, end).map((one, index) => {
           const isCursor = top + index === picker.cursor;
-          const box = `${isCursor ? ' ▸ ' : '   '}${boxOf(one, chosen)} `;
+          const box = `${isCursor ? ' ▸ ' : '   '}${getCheckboxText(one, chosen)} `;
           const line = [
             span(box, chosenPart(one, chosen) === 'none' ? 'dim' : 'accent'),
-            ...labelOf(one, nameWidth, room),
+            ...choiceLabelLine(one, nameWidth, room),
           ];
           return (
             // biome-ignore lint/suspicious/noArrayIndexKey: by place, as in the log: a text changes, no row moves.

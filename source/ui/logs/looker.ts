@@ -1,5 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import { type LogFilter, type Pattern, readFilter, readPattern, testOf } from '../../domain/logs/filter.ts';
+import { compileLogFilter, type LogFilter, type Pattern, readFilter, readPattern } from '../../domain/logs/filter.ts';
 import { type Selection, select } from '../../domain/logs/selection.ts';
 import { hasRequests } from '../../domain/logs/source.ts';
 import type { LogView } from '../core/log-view.ts';
@@ -44,13 +44,13 @@ function remembering<T>(make: (view: LogView) => T) {
 }
 
 /** Returns null if the search text is empty or invalid. */
-export function patternOf(search: string): Pattern | null {
+export function parseSearchPattern(search: string): Pattern | null {
   const pattern = readPattern(search);
   return pattern === null || 'problem' in pattern ? null : pattern;
 }
 
 /** An invalid or incomplete filter hides nothing. */
-function filterOf(view: LogView): LogFilter {
+function buildLogFilter(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
   const read = readFilter(filter);
   const patterns = 'problem' in read ? { include: [], exclude: [] } : read;
@@ -67,13 +67,15 @@ export function createLooker({ archive, now, later, onObserved }: LookerOptions)
   let looking: readonly Selection[] = [];
 
   const hidesRequests = (view: LogView): boolean =>
-    archive.rings.some(({ source }) => hasRequests(source)) && filterOf(view).hidesRequests === true;
+    archive.rings.some(({ source }) => hasRequests(source)) && buildLogFilter(view).hidesRequests === true;
   const filtered = remembering((view) =>
-    hasFilter(view) || hidesRequests(view) ? select(archive, testOf(filterOf(view), null), { withMarks: true }) : null,
+    hasFilter(view) || hidesRequests(view)
+      ? select(archive, compileLogFilter(buildLogFilter(view), null), { withMarks: true })
+      : null,
   );
   const searched = remembering((view) => {
-    const pattern = patternOf(view.search);
-    return pattern ? select(archive, testOf(filterOf(view), pattern), { withMarks: false }) : null;
+    const pattern = parseSearchPattern(view.search);
+    return pattern ? select(archive, compileLogFilter(buildLogFilter(view), pattern), { withMarks: false }) : null;
   });
   const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${view.level} ${view.filter}`, view);
   const hits = (view: LogView) => searched(`${view.level} ${view.filter}\n${view.search}`, view);

@@ -18,8 +18,8 @@ export const isEarlierBootShown = (screen: Screen): boolean =>
 /** Switches the shown nodes between the kernel log of the previous boot and that of the current one. */
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
-  const logOf = isEarlierBootShown(screen) ? kernelLog : earlierBootLog;
-  changeLog(screen, { picked: [...addresses].map((address) => logOf(address)), isFull: true });
+  const createSource = isEarlierBootShown(screen) ? kernelLog : earlierBootLog;
+  changeLog(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
 }
 
 function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {

@@ -21,7 +21,7 @@ const choice = (name: string, place: string, sources: readonly LogSource[]): Log
   containersOf: null,
 });
 
-function servicesOf({ address, facts }: NodeRecord): readonly LogSource[] {
+function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
   const services = lastValue(facts.services) ?? [];
   return services.map(({ id }) => serviceLog(address, id));
 }
@@ -30,7 +30,7 @@ function servicesOf({ address, facts }: NodeRecord): readonly LogSource[] {
 function acrossNodes(nodes: readonly NodeRecord[], all = 'all nodes'): readonly LogChoice[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane').length;
-  const byName = Map.groupBy(nodes.flatMap(servicesOf), ({ name }) => name);
+  const byName = Map.groupBy(nodes.flatMap(listServiceLogs), ({ name }) => name);
   const services = [...byName]
     .filter(([, sources]) => sources.length > 1)
     .map(([name, sources]) => {
@@ -92,7 +92,7 @@ function containersByName(containers: Picker['containers']): readonly LogChoice[
 function ofNode(node: NodeRecord, containers: Containers | undefined): readonly LogChoice[] {
   const { address } = node;
   const name = nodeName(node);
-  const own = [...servicesOf(node), kernelLog(address), eventLog(address)];
+  const own = [...listServiceLogs(node), kernelLog(address), eventLog(address)];
   const more = logsWithoutService.map((log) => serviceLog(address, log));
   return [
     choice('all logs', name, [...own, ...more]),
@@ -104,7 +104,7 @@ function ofNode(node: NodeRecord, containers: Containers | undefined): readonly 
 export const underCursor = choice('the service under the cursor', '', []);
 
 /** Lists the marked nodes' choices, then those across all nodes, then each node's, the selected node first. */
-export function logChoicesOf(
+export function listLogChoices(
   nodes: readonly NodeRecord[],
   selected: string | null,
   containers: Picker['containers'],

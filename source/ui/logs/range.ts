@@ -62,9 +62,9 @@ export function keptMarks(archive: LogArchive, { marks }: LogView): readonly Lin
 }
 
 /** Returns the first mark after the cursor, wrapping around, or null if there are no marks. */
-export function nextMark({ archive, cursor: cursorOf }: LogReader, view: LogView): LinePlace | null {
+export function nextMark({ archive, cursor: getCursor }: LogReader, view: LogView): LinePlace | null {
   const sorted = keptMarks(archive, view);
-  const cursor = cursorOf(view);
+  const cursor = getCursor(view);
   const next = cursor && sorted.find((mark) => comparePlaces(archive, cursor, mark) < 0);
   return next ?? sorted[0] ?? null;
 }

@@ -11,8 +11,8 @@ import {
   samePlace,
   type WindowSize,
 } from '../core/log-view.ts';
-import { createLooker, hasFilter, type LookerOptions, patternOf } from './looker.ts';
-import { createFollowWindow, fillDown, followCursor, isWholeIn, nearest, topOf } from './window.ts';
+import { createLooker, hasFilter, type LookerOptions, parseSearchPattern } from './looker.ts';
+import { createFollowWindow, fillDown, findTopLine, followCursor, isWholeIn, nearest } from './window.ts';
 
 /** Beyond this number, new lines are not checked one by one. */
 const maxCountedLines = 1000;
@@ -20,7 +20,7 @@ const maxCountedLines = 1000;
 /** Moving up by at least this many lines always goes to the first line. */
 const toTheFirst = 100_000;
 
-function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined): number {
+function countUnseenLines(order: LogOrder, arrived: number, last: LinePlace | undefined): number {
   if (!last || arrived === 0 || arrived > maxCountedLines) return arrived;
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
@@ -61,10 +61,10 @@ function resolvePausedViewport(
   const hasRoom = !before.isFull && !isSameOrder;
   if (!hasRoom) {
     if (isWholeIn(before.places, cursor, rows, heightOf)) return before;
-    const middle = at(topOf(order, cursor, Math.ceil(rows / 2), heightOf));
+    const middle = at(findTopLine(order, cursor, Math.ceil(rows / 2), heightOf));
     if (middle.isFull) return middle;
   }
-  return at(topOf(order, null, rows, heightOf));
+  return at(findTopLine(order, null, rows, heightOf));
 }
 
 /** Each order gets a number, because storing the order itself would keep dropped lines in memory. */
@@ -87,16 +87,16 @@ export function createLogReader(options: LookerOptions): LogReader {
   /** This only covers the lines scanned so far. */
   const passing = (view: LogView): LogOrder => looker.passed(view) ?? everything;
 
-  const numberOf = numbering();
+  const getOrderId = numbering();
 
   const getViewport = (order: LogOrder, pause: LogPause, size: WindowSize): PausedViewport | null =>
-    resolvePausedViewport(order, pause, size, numberOf(order) === pause.seen.order);
+    resolvePausedViewport(order, pause, size, getOrderId(order) === pause.seen.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
   function arrivedSince(order: LogOrder, seen: LineCountsAtPause): number {
     const all = archive.arrived - seen.all;
     if (order === everything) return all;
-    return Math.min(all, order.arrived - (numberOf(order) === seen.order ? seen.passed : 0));
+    return Math.min(all, order.arrived - (getOrderId(order) === seen.order ? seen.passed : 0));
   }
 
   function page(view: LogView, size: WindowSize): LogPage {
@@ -107,7 +107,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     followed.leave();
     const { places, cursor } = getViewport(order, pause, size) ?? { places: [], cursor: null };
     const arrived = arrivedSince(order, pause.seen);
-    return { places, cursor, unseen: unseenOf(order, arrived, places.at(-1)) };
+    return { places, cursor, unseen: countUnseenLines(order, arrived, places.at(-1)) };
   }
 
   function topNow({ pause }: LogView, order: LogOrder, size: WindowSize): LinePlace | undefined {
@@ -115,7 +115,7 @@ export function createLogReader(options: LookerOptions): LogReader {
   }
 
   function getLineCounts({ pause }: LogView, order: LogOrder): LineCountsAtPause {
-    return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: numberOf(order) };
+    return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: getOrderId(order) };
   }
 
   function pausedWith(view: LogView, size: WindowSize, cursor: LinePlace, isUpwards: boolean): LogPause {
@@ -143,7 +143,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     const { places } = fillDown(order, top, size.rows, size.heightOf);
     if (places.some((one) => samePlace(one, cursor))) return pausedWith(view, size, cursor, false);
     // Centre the line the user jumped to, to show what happened around it.
-    const middle = topOf(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
+    const middle = findTopLine(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
     return { top: middle, cursor, seen: getLineCounts(view, order) };
   }
 
@@ -177,7 +177,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     passed: (view) => (hasFilter(view) ? toScanProgress(looker.passed(view)) : null),
     hidesRequests: looker.hidesRequests,
     hitsIn(view, text) {
-      const pattern = patternOf(view.search);
+      const pattern = parseSearchPattern(view.search);
       return pattern ? findIn(pattern, text) : [];
     },
     lineAt: (view, time) => passing(view).from(time, 1)[0] ?? null,

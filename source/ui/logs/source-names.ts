@@ -27,7 +27,7 @@ const colours = [
 const darkColours = 4;
 
 /** Gives each log the colour that its key hashes to or, if that is taken, the next free one. */
-function coloursOf(keys: readonly string[]): ReadonlyMap<string, string> {
+function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   const taken = new Set<number>();
   return new Map(
     // The keys are sorted so that the result does not depend on the order of selection.
@@ -73,7 +73,7 @@ export function nameSources(
     ? [own(0), own(1), own(2), both(2)]
     : [...(isOneName ? [nodes] : []), both(0), both(1), both(2)];
   const names = tries.find(allDiffer) ?? sources.map((source) => `${source.address}/${source.name}`);
-  const ownColours = coloursOf(sources.map(sourceKey));
+  const ownColours = assignColours(sources.map(sourceKey));
   return new Map(
     sources.map((source, index) => {
       const key = sourceKey(source);

@@ -1,5 +1,5 @@
 import type { Nodes } from '../../domain/inventory.ts';
-import { errorOf } from '../../domain/loaded.ts';
+import { getLoadError } from '../../domain/loaded.ts';
 import { type Level, levelNames } from '../../domain/logs/level.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { isSilent, type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
@@ -15,7 +15,7 @@ import { describeSources, nameSources } from './source-names.ts';
 type NodeNames = (address: string) => string;
 
 /** Returns e.g. "following" or "following, opening m1mac". If only some logs are open, it names the others. */
-function statusOf(sources: readonly FollowedLog[], nodeNames: NodeNames): string {
+function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNames): string {
   const names = nameSources(
     sources.map(({ source }) => source),
     nodeNames,
@@ -117,7 +117,7 @@ export function logTitle(
   const dropped = reader.archive.rings.reduce((sum, ring) => sum + ring.dropped, 0);
   const othersWith = (typedWidth: number): string =>
     [
-      cursor || view.pause ? paused : (silence ?? statusOf(sources, nodeNames)),
+      cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames)),
       searchText(view, reader.hits(view), typedWidth),
       filterLabel ?? filterText(view, reader.passed(view), typedWidth),
       reader.hidesRequests(view) ? `API requests hidden (${rawKey()})` : null,
@@ -151,7 +151,7 @@ export function noLogText(node: NodeRecord | undefined): string {
   const name = nodeName(node);
   const others = `${userKey('logs', 'L')} lists other logs.`;
   if (isSilent(node)) return `${name} is not responding, so it has no log to show. ${others}`;
-  if (errorOf(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
+  if (getLoadError(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
   return `Waiting for the services of ${name} …`;
 }
 

@@ -3,9 +3,9 @@ import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { memoize } from '../../state/selectors.ts';
-import { type HeightOf, type LogView, samePlace, type WindowSize } from '../core/log-view.ts';
+import { type LineHeightGetter, type LogView, samePlace, type WindowSize } from '../core/log-view.ts';
 import { logLines } from '../format/layout.ts';
-import { formatOf, heightsOf, type LogFormat } from './format.ts';
+import { computeLogLayout, createLineHeightGetter, type LogFormat } from './format.ts';
 import { nameSources } from './source-names.ts';
 import { describeLogErrors } from './title.ts';
 
@@ -22,7 +22,7 @@ export function nearest(order: LogOrder, place: LinePlace): LinePlace | null {
   return order.after(before ?? null, 1)[0] ?? before ?? null;
 }
 
-export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, heightOf: HeightOf): LogWindow {
+export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, heightOf: LineHeightGetter): LogWindow {
   const first = top === null ? null : nearest(order, top);
   if (!first) return { places: [], isFull: false };
   const places: LinePlace[] = [];
@@ -36,7 +36,12 @@ export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, h
 }
 
 /** Returns the top line of a window that ends at `last` (null for the log's end), or null if the log is empty. */
-export function topOf(order: LogOrder, last: LinePlace | null, rows: number, heightOf: HeightOf): LinePlace | null {
+export function findTopLine(
+  order: LogOrder,
+  last: LinePlace | null,
+  rows: number,
+  heightOf: LineHeightGetter,
+): LinePlace | null {
   const before = order.before(last, rows);
   let top: LinePlace | null = null;
   let used = 0;
@@ -49,7 +54,12 @@ export function topOf(order: LogOrder, last: LinePlace | null, rows: number, hei
 }
 
 /** A line that is alone in the window counts as fully visible, even if it is cut off at the bottom. */
-export function isWholeIn(places: readonly LinePlace[], place: LinePlace, rows: number, heightOf: HeightOf): boolean {
+export function isWholeIn(
+  places: readonly LinePlace[],
+  place: LinePlace,
+  rows: number,
+  heightOf: LineHeightGetter,
+): boolean {
   const at = places.findIndex((one) => samePlace(one, place));
   if (at < places.length - 1 || at <= 0) return at >= 0;
   return places.reduce((sum, one) => sum + heightOf(one), 0) <= rows;
@@ -70,7 +80,7 @@ export function followCursor(
   const { places } = fillDown(order, top, rows, heightOf);
   if (isWholeIn(places, cursor, rows, heightOf)) return { top: places[0] ?? top, cursor };
   if (isUpwards) return { top: cursor, cursor };
-  return { top: topOf(order, cursor, rows, heightOf) ?? cursor, cursor };
+  return { top: findTopLine(order, cursor, rows, heightOf) ?? cursor, cursor };
 }
 
 const maxFreeRowsAfterScroll = 8;
@@ -90,7 +100,7 @@ export function createFollowWindow(archive: LogArchive) {
   } | null = null;
 
   function turned(order: LogOrder, { rows, heightOf, key }: WindowSize, free: number): readonly LinePlace[] {
-    const top = topOf(order, null, rows - free, heightOf);
+    const top = findTopLine(order, null, rows - free, heightOf);
     const { places: filled } = fillDown(order, top, rows, heightOf);
     const last = filled.at(-1);
     before = top && last ? { key, order, top, last } : null;
@@ -128,7 +138,7 @@ interface LogNames {
 }
 
 /** This runs for every key press and new line, but the result changes only with the logs or their status. */
-const namesOf = memoize((logs: readonly FollowedLog[]) =>
+const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
   memoize((nodeNames: LogNames['nodeNames']) =>
     nameSources(
       logs.map(({ source }) => source),
@@ -145,10 +155,10 @@ export function logFormat(
   { nodeNames, clock }: LogNames,
 ): LogFormat {
   const rows = logLines(pane.rows, describeLogErrors(sources, nodeNames) !== null);
-  const names = namesOf(sources)(nodeNames);
-  return formatOf(view, names, { columns: pane.columns, rows }, clock);
+  const names = getCachedSourceLabels(sources)(nodeNames);
+  return computeLogLayout(view, names, { columns: pane.columns, rows }, clock);
 }
 
 export function windowSize(format: LogFormat): WindowSize {
-  return { rows: format.rows, heightOf: heightsOf(format), key: format.key };
+  return { rows: format.rows, heightOf: createLineHeightGetter(format), key: format.key };
 }

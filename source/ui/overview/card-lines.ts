@@ -2,7 +2,7 @@ import { bytesText } from '../../domain/bytes.ts';
 import { type HealthReason, nodeAssessment } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { staticPods } from '../../domain/logs/source.ts';
-import { type Meters, metersOf } from '../../domain/meters/meters.ts';
+import { getNodeMeters, type Meters } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { andMore } from '../../domain/words.ts';
 import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
@@ -11,7 +11,7 @@ import { getServiceStatus, servicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { bitRateText } from '../format/graph.ts';
-import { blank, type Line, lineOf, span, type Tone, textOf } from '../text/lines.ts';
+import { blank, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
 import { type PlannedOutage, plannedGlyph } from './planned.ts';
 import { gaugeTones } from './row-line.ts';
@@ -45,7 +45,7 @@ function factsLine({ node, cells, columns }: CardInput): Line {
     ...known('', lastValue(node.facts.version)?.architecture ?? unknownCell),
     ...known('image ', cells.image),
   ];
-  return lineOf(fitParts(parts, columns), 'dim');
+  return toLine(fitParts(parts, columns), 'dim');
 }
 
 const graphWidth = ({ columns }: CardInput): number => Math.floor((columns - gap) / 2);
@@ -65,8 +65,8 @@ interface Gauge {
 }
 
 /** Returns the network rates, the /var usage and the temperature, as far as they are known. */
-function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
-  const { traffic, disk, temperature } = metersOf(meters, node.address);
+function listGauges({ node, meters }: CardInput): readonly Gauge[] {
+  const { traffic, disk, temperature } = getNodeMeters(meters, node.address);
   const gauge = (name: string, value: string, severity?: keyof typeof gaugeTones | null): Gauge => ({
     name,
     value,
@@ -86,7 +86,7 @@ function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
 
 /** Shows as many gauges as fit on one line. */
 function gaugesLine(input: CardInput): Line {
-  const gauges = gaugesOf(input);
+  const gauges = listGauges(input);
   const first = (count: number): Line =>
     gauges
       .slice(0, count)
@@ -94,7 +94,7 @@ function gaugesLine(input: CardInput): Line {
         span(`${' '.repeat(at === 0 ? 0 : gap)}${name} `, 'dim'),
         span(value, tone),
       ]);
-  return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= input.columns) ?? blank;
+  return [3, 2, 1].map(first).find((line) => displayWidth(lineToText(line)) <= input.columns) ?? blank;
 }
 
 /** The count includes the title line. */
@@ -103,16 +103,16 @@ const shownPods = 3;
 
 /** The number of lines is constant, so that the graphs keep their height while the pods are read. */
 function podLines({ node, meters, columns }: CardInput): readonly Line[] {
-  const { pods } = metersOf(meters, node.address);
+  const { pods } = getNodeMeters(meters, node.address);
   const figures = (cpu: string, memory: string): string => `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
   const width = columns - displayWidth(figures('', ''));
   const rows = Array.from({ length: shownPods }, (_, at): Line => {
     const pod = pods?.[at];
-    if (!pod) return at === 0 ? lineOf(pods ? 'none running' : 'not read yet', 'dim') : blank;
+    if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blank;
     const cpu = pod.cpuPercent === null ? unknownCell : `${pod.cpuPercent.toFixed(1)} %`;
-    return lineOf(`${toWidth(clipMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
+    return toLine(`${toWidth(clipMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
   });
-  return [lineOf(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
+  return [toLine(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }
 
 /** From this width on, half of the card is wide enough for pod names. */
@@ -124,11 +124,11 @@ function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
   if (!hasPods) return [gaugesLine(input), blank];
   if (input.columns < minSideBySideWidth) return [gaugesLine(input), blank, ...podLines(input)];
   const width = graphWidth(input);
-  const gauges = gaugesOf(input);
+  const gauges = listGauges(input);
   const beside = podLines({ ...input, columns: width }).map((line, at) => {
     const gauge = gauges[at - 1];
     if (!gauge) return line;
-    const before = ' '.repeat(width + gap - displayWidth(textOf(line)));
+    const before = ' '.repeat(width + gap - displayWidth(lineToText(line)));
     const name = toWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
     return [...line, span(`${before}${name}`, 'dim'), span(gauge.value, gauge.tone)];
   });
@@ -151,7 +151,7 @@ function reasonText({ key, text }: HealthReason): string {
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
-  if (planned?.address === node.address) return [lineOf(`${plannedGlyph} ${planned.words}`, 'accent')];
+  if (planned?.address === node.address) return [toLine(`${plannedGlyph} ${planned.words}`, 'accent')];
   const verdict = nodeAssessment(node);
   const own = verdict.reasons.map(reasonText);
   const contact = contactText(node);
@@ -159,12 +159,12 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   // A slow response does not change the health yet.
   const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
   const lineFor = (text: string, at = 0): Line =>
-    lineOf(`${at === 0 ? glyphs[health] : ' '} ${text}`, healthTones[health]);
+    toLine(`${at === 0 ? glyphs[health] : ' '} ${text}`, healthTones[health]);
   const whole = reasons.flatMap((reason) => wrapParts(reason, columns - 2).map(lineFor));
   if (whole.length <= rows || reasons.length === 1) return whole.slice(0, rows);
   const cut = reasons.map((reason) => lineFor(reason));
   if (cut.length <= rows || rows === 1) return cut.slice(0, rows);
-  return [...cut.slice(0, rows - 1), lineOf(andMore(cut.length - rows + 1, '  '), 'dim')];
+  return [...cut.slice(0, rows - 1), toLine(andMore(cut.length - rows + 1, '  '), 'dim')];
 }
 
 function servicesLine({ node, planned, columns }: CardInput): Line {
@@ -182,7 +182,7 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
   const head = [label, span(`${glyphs.healthy} ${up.length} healthy`, 'passed')];
   const names = `: ${up.map(({ id }) => id).join(', ')}`;
   // The list is cut after a whole name.
-  const shown = clip(names, columns - displayWidth(textOf(head))).replace(/(?:, [^,]*|,)…$/, ' …');
+  const shown = clip(names, columns - displayWidth(lineToText(head))).replace(/(?:, [^,]*|,)…$/, ' …');
   return [...head, span(shown, 'dim')];
 }
 

@@ -1,19 +1,20 @@
-import { gravityOf } from '../../domain/health.ts';
+import { getHealthSeverity } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type LogSource, serviceLog } from '../../domain/logs/source.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdict } from '../../state/selectors.ts';
-import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../core/view-state.ts';
-import { addressesOf, shownNodes } from '../format/rows.ts';
+import { cursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
 /** Returns 0 unless the node is known to have a problem. */
-const badness = (node: NodeRecord): number => Math.max(0, gravityOf(selectVerdict(node).health) - gravityOf('unknown'));
+const badness = (node: NodeRecord): number =>
+  Math.max(0, getHealthSeverity(selectVerdict(node).health) - getHealthSeverity('unknown'));
 
 /** Returns the selected node unless another one is worse, or null if no node has a problem. */
-function worstOf(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
-  const current = shown[cursorIndex(addressesOf(shown), selected)];
+function findWorstNode(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
+  const current = shown[cursorIndex(selectNodeAddresses(shown), selected)];
   const worst = current && shown.reduce((a, b) => (badness(b) > badness(a) ? b : a), current);
   return worst && badness(worst) > 0 ? worst : null;
 }
@@ -36,7 +37,7 @@ function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSou
 
 /** Returns true if the user is working with the selected node or searching for a node. */
 const isBusy = (view: ViewState): boolean =>
-  focusOf(view) !== 'table' || view.marked.length > 0 || view.filterField !== null;
+  getFocus(view) !== 'table' || view.marked.length > 0 || view.filterField !== null;
 
 interface ProblemFollower {
   /** Call this after every change to the cluster state. */
@@ -61,7 +62,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     const now = view.getState();
     if (isUsers || isBusy(now)) return;
     const shown = shownNodes(cluster().nodes, now);
-    const worst = worstOf(shown, now.selected);
+    const worst = findWorstNode(shown, now.selected);
     peerLog = null;
     if (!worst) return;
     // If the node's own log is open, its last lines before the outage are more useful.

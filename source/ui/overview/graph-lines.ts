@@ -1,7 +1,7 @@
 import { gibibytesText } from '../../domain/bytes.ts';
 import { spanText } from '../../domain/duration.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { cpuFigure, largeGraphOf, type Meters } from '../../domain/meters/meters.ts';
+import { buildLargeLoadGraph, cpuFigure, type Meters } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
@@ -22,7 +22,7 @@ interface GraphInput {
 const minCurveColumns = 8;
 
 /** Puts the label on the left and, if it fits, the note on the right. */
-function labelOf(name: string, value: string, note: string, width: number): Line {
+function graphLabelLine(name: string, value: string, note: string, width: number): Line {
   const room = width - displayWidth(`${name} ${value}`);
   return [
     span(`${name} `, 'dim'),
@@ -47,14 +47,17 @@ function currentValue({ node, name }: GraphInput): { label: string; text: string
 export function graphLines(input: GraphInput): readonly Line[] {
   const { node, meters, name, width, height } = input;
   const { label, text, share } = currentValue(input);
-  const { values, seconds } = largeGraphOf(meters, node.address, name, width);
+  const { values, seconds } = buildLargeLoadGraph(meters, node.address, name, width);
   const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
   if (!hasCurve && share !== null && !isSilent(node)) {
     const { filled, rest } = meterBar(share, width);
     const bar = [span(filled, name), span(rest, 'dim')];
-    return [labelOf(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
+    return [graphLabelLine(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
   }
   const top = name === 'cpu' ? graphTop(values) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${spanText(seconds)}`;
-  return [labelOf(label, text, note, width), ...graphRows(values, height, { top }).map((row) => [span(row, name)])];
+  return [
+    graphLabelLine(label, text, note, width),
+    ...graphRows(values, height, { top }).map((row) => [span(row, name)]),
+  ];
 }

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { WantedMeters } from '../../domain/meters/meters.ts';
-import { rememberedOf } from '../../domain/node.ts';
+import { getCachedNodeInfo } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
@@ -13,7 +13,7 @@ import { selectedRow, selectedTint, stylesByTone } from '../core/theme.ts';
 import { cursorIndex } from '../core/view-state.ts';
 import { headingLine } from '../format/columns.ts';
 import { windowAround } from '../format/layout.ts';
-import { addressesOf, type Sort, sortText } from '../format/rows.ts';
+import { type Sort, selectNodeAddresses, sortText } from '../format/rows.ts';
 import { tableContent } from '../format/table-content.ts';
 import type { Line } from '../text/lines.ts';
 import { GraphStrip, stripNodes } from './graph-strip.tsx';
@@ -141,12 +141,12 @@ export function NodeTable({
   const heights = useMemo(() => shown.map(() => 1), [shown]);
   const isMarked = useMemo(() => new Set(marked), [marked]);
   const previousTop = useRef(0);
-  const cursor = cursorIndex(addressesOf(shown), selected);
+  const cursor = cursorIndex(selectNodeAddresses(shown), selected);
   const room = Math.max(1, rows - 1 - Math.max(1, notice.rows));
   const { top, end } = windowAround(heights, cursor, previousTop.current, room);
   previousTop.current = top;
-  const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
-  const graphs = stripNodes(addressesOf(shown), shown[cursor]?.address ?? null);
+  const gauged = placed.some(({ name }) => name === 'disk') ? selectNodeAddresses(shown).slice(top, end) : [];
+  const graphs = stripNodes(selectNodeAddresses(shown), shown[cursor]?.address ?? null);
   useWantedMeters(sources.meters, {
     rows: gauged,
     card: (hasCard && shown[cursor]?.address) || null,
@@ -171,7 +171,7 @@ export function NodeTable({
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}
               marked={isMarked.has(node.address)}
-              remembered={rememberedOf(node) !== null}
+              remembered={getCachedNodeInfo(node) !== null}
             />
           ) : null;
         })}

@@ -5,7 +5,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
-import { runOf } from '../pages/run-view.ts';
+import { getRunProgress } from '../pages/run-view.ts';
 
 /** Describes a node that a run is taking down on purpose, which is no reason for an alarm. */
 export interface PlannedOutage {
@@ -27,8 +27,8 @@ const doings: Readonly<Partial<Record<Action, string>>> = {
 };
 
 /** Returns null as soon as the step has failed, so that the node's health counts again. */
-export const plannedOutageOf = memoizeSteady((view: RunView): PlannedOutage | null => {
-  const state = runOf(view)?.state;
+export const selectPlannedOutage = memoizeSteady((view: RunView): PlannedOutage | null => {
+  const state = getRunProgress(view)?.state;
   if (state?.phase !== 'working') return null;
   const { plan, at, action } = state;
   const node = plan.nodes[at];
@@ -39,7 +39,7 @@ export const plannedOutageOf = memoizeSteady((view: RunView): PlannedOutage | nu
 });
 
 export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOutage | null {
-  return useSyncExternalStore(subscribe, () => plannedOutageOf(getState()));
+  return useSyncExternalStore(subscribe, () => selectPlannedOutage(getState()));
 }
 
 /** Returns true if the planned outage explains everything that is wrong with the cluster. */

@@ -1,7 +1,7 @@
 import { nodeAssessment } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
-import { isSilent, type NodeRecord, rememberedOf } from '../../domain/node.ts';
+import { buildLoadGraph, cpuFigure, getNodeMeters, type Meters } from '../../domain/meters/meters.ts';
+import { getCachedNodeInfo, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
@@ -33,7 +33,7 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
   const cell = (text: string, tone: Tone): Span => span(toWidth(text, width), tone);
   if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
   const { health } = selectVerdict(node);
-  if (health === 'healthy' && cells.age !== '' && !rememberedOf(node)) {
+  if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
     return cell(`${glyphs.healthy} as of ${cells.age} ago`, 'warning');
   }
   const isCordoned = lastValue(node.facts.kubernetes)?.cordoned === true;
@@ -57,7 +57,7 @@ function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', wid
   const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
   const value = span(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
   if (width <= figureWidth) return [value];
-  const { values } = graphOf(meters, node.address, name, width - figureWidth - 1, graphMinutes);
+  const { values } = buildLoadGraph(meters, node.address, name, width - figureWidth - 1, graphMinutes);
   const memory = lastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && memoryPercent(memory);
   if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isSilent(node)) {
@@ -72,7 +72,7 @@ function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', wid
 }
 
 function diskCell({ node, meters }: RowInput, width: number): Line {
-  const { disk } = metersOf(meters, node.address);
+  const { disk } = getNodeMeters(meters, node.address);
   if (!disk) return [span(figure(unknownCell).padEnd(width), 'dim')];
   const tone = disk.fullness ? gaugeTones[disk.fullness] : 'plain';
   const value = span(figure(percent(disk.usedPercent)), tone);
@@ -84,14 +84,14 @@ function diskCell({ node, meters }: RowInput, width: number): Line {
 const briefly = (text: string, width: number): string =>
   text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
 
-function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
+function buildCell(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
   const cell = (text: string, own: Tone): Line => [span(toWidth(text, width, align), own)];
   if (name === 'health') return [healthCell(input, width)];
   if (name === 'cpu' || name === 'memory') return loadCell(input, name, width, tone);
   if (name === 'disk') return diskCell(input, width);
   if (name === 'temperature') {
-    const { temperature } = metersOf(meters, node.address);
+    const { temperature } = getNodeMeters(meters, node.address);
     if (!temperature) return cell(unknownCell, 'dim');
     return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
@@ -104,7 +104,7 @@ export function rowLine(input: RowInput): Line {
   const isOld = isSilent(input.node) || input.cells.age !== '';
   const line: Span[] = [];
   for (const column of input.placed.slice(1)) {
-    for (const [index, { text, tone }] of cellOf(input, column, isOld ? 'dim' : 'plain').entries()) {
+    for (const [index, { text, tone }] of buildCell(input, column, isOld ? 'dim' : 'plain').entries()) {
       const before = line.at(-1)?.tone === tone ? (line.pop()?.text ?? '') : '';
       line.push(span(`${before}${index === 0 ? columnSpaces : ''}${text}`, tone));
     }

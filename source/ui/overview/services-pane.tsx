@@ -16,7 +16,7 @@ const markWidth = 3;
 const gap = '  ';
 const maxNameWidth = 20;
 
-function rowsOf(services: readonly Service[], columns: number, clock: number): readonly Line[] {
+function serviceRows(services: readonly Service[], columns: number, clock: number): readonly Line[] {
   const ages = services.map(({ changedAt }) => timeSince(changedAt, clock));
   const nameWidth = Math.min(maxNameWidth, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
@@ -64,7 +64,7 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
         </Text>
       )}
       <MouseRows pane="services" visible={{ heights, top, end, cursor }}>
-        {rowsOf(services, columns, clock)
+        {serviceRows(services, columns, clock)
           .slice(top, end)
           .map((line, offset) => {
             const id = services[top + offset]?.id ?? '';

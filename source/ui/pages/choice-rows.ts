@@ -57,7 +57,7 @@ const withShort = ({ value, short = '' }: Pick<ChoiceValue<unknown>, 'value' | '
  * Builds a row that cycles through `choices` in order, skipping unavailable ones.
  * @param all - the current settings of the page
  */
-export function choiceOf<T extends object>(
+export function buildChoiceRow<T extends object>(
   all: T,
   row: Pick<ChoiceRow<T>, 'key' | 'label'> & { readonly help?: string },
   choices: readonly ChoiceValue<T>[],

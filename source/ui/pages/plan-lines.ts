@@ -106,24 +106,24 @@ interface Verdict {
 
 type AnyPlan = Plan | PowerPlan;
 
-function countOf({ checks }: AnyPlan, status: CheckStatus): number {
+function countChecks({ checks }: AnyPlan, status: CheckStatus): number {
   return checks.filter((check) => check.status === status).length;
 }
 
-export function overriddenOf({ checks }: AnyPlan): readonly Finding[] {
+export function listOverriddenFindings({ checks }: AnyPlan): readonly Finding[] {
   return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 }
 
 /** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
 export function countsText(plan: AnyPlan): string {
-  const warnings = countOf(plan, 'warning');
+  const warnings = countChecks(plan, 'warning');
   const parts = [
-    [countOf(plan, 'passed'), 'passed'],
+    [countChecks(plan, 'passed'), 'passed'],
     [warnings, warnings === 1 ? 'warning' : 'warnings'],
-    [countOf(plan, 'blocked'), 'blocked'],
-    [countOf(plan, 'reading'), 'reading'],
-    [countOf(plan, 'skipped'), 'skipped'],
-    [overriddenOf(plan).length, 'overridden'],
+    [countChecks(plan, 'blocked'), 'blocked'],
+    [countChecks(plan, 'reading'), 'reading'],
+    [countChecks(plan, 'skipped'), 'skipped'],
+    [listOverriddenFindings(plan).length, 'overridden'],
   ] as const;
   return parts
     .filter(([count]) => count > 0)
@@ -158,7 +158,7 @@ export function verdictInShort(plan: AnyPlan): Verdict {
   if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
   if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
   if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
-  const blocked = countOf(plan, 'blocked');
+  const blocked = countChecks(plan, 'blocked');
   return {
     text: `${statusGlyphs.blocked} ${blocked === 0 ? '' : `${blocked} `}blocked`,
     tone: 'blocked',

@@ -1,4 +1,4 @@
-import { turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { Choice, RunNode, RunState } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageView } from '../core/page-states.ts';
@@ -23,7 +23,7 @@ const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunSta
 };
 
 export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
-  choiceQuestions[choice](turnOf(state)?.node.name ?? choice, state);
+  choiceQuestions[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
 export const choiceKeys: Readonly<Record<Choice, string>> = {
   retry: 'r',
@@ -50,10 +50,10 @@ export const minWidthForBothLogs = 160;
 
 /** Until the user chooses a log, talosctl's output appears only after a failure. */
 export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>
-  log ?? (runOf(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
+  log ?? (getRunProgress(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */
-export function runOf(view: RunView): RunProgress | null {
+export function getRunProgress(view: RunView): RunProgress | null {
   return view.kind === 'ours' || view.kind === 'theirs' ? view.run : null;
 }
 
@@ -62,11 +62,12 @@ export const isRunThere = ({ kind }: RunView): boolean => kind === 'ours' || kin
 
 /** Returns undefined once all nodes are done. */
 export function nodeAtTurn(view: RunView): RunNode | undefined {
-  const run = runOf(view);
+  const run = getRunProgress(view);
   return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
 }
 
-export const pageOfRun = (view: RunView): 'run' | 'report' => (runOf(view)?.state.phase === 'ended' ? 'report' : 'run');
+export const pageOfRun = (view: RunView): 'run' | 'report' =>
+  getRunProgress(view)?.state.phase === 'ended' ? 'report' : 'run';
 
 export function isOwnRunInProgress(view: RunView): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';

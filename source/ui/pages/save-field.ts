@@ -11,10 +11,10 @@ import type { FieldDefinition } from './page.ts';
 export function saveField(
   page: PageName,
   what: string,
-  linesOf: (screen: Screen) => readonly string[],
+  getLines: (screen: Screen) => readonly string[],
 ): FieldDefinition {
   async function* lines(screen: Screen): AsyncGenerator<string> {
-    yield* linesOf(screen);
+    yield* getLines(screen);
   }
 
   async function save(screen: Screen, field: PageField): Promise<void> {

@@ -12,14 +12,14 @@ import { findManifestsRunBlocker, isOwnRunInProgress, isRunThere, pageOfRun } fr
 
 export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
 
-export const upgradeViewOf = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
+export const getUpgradeView = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
 
 export function changeUpgrade(screen: Screen, change: Partial<UpgradeView>): void {
   screen.view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, ...change } }));
 }
 
 export function changeChoices(screen: Screen, change: Partial<Choices>): void {
-  changeUpgrade(screen, { choices: { ...upgradeViewOf(screen).choices, ...change } });
+  changeUpgrade(screen, { choices: { ...getUpgradeView(screen).choices, ...change } });
 }
 
 export function pageOfStep(screen: Screen, step: WizardPage): PageName {
@@ -85,7 +85,7 @@ export function findRunStartBlocker(screen: Screen): string | null {
       ? 'a run is already in progress; press 5 to see it'
       : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
   }
-  return upgradeViewOf(screen).unknownNodes?.reason ?? findVerdictBlocker(screen.plan().verdict);
+  return getUpgradeView(screen).unknownNodes?.reason ?? findVerdictBlocker(screen.plan().verdict);
 }
 
 /**
@@ -94,11 +94,11 @@ export function findRunStartBlocker(screen: Screen): string | null {
  */
 export function openWizard(screen: Screen): void {
   const { run } = screen.upgrade;
-  const { page, planPage } = upgradeViewOf(screen);
+  const { page, planPage } = getUpgradeView(screen);
   if (isRunThere(run.getState())) goToPage(screen, 'run');
   else if (page === 'run') goToPage(screen, planPage);
   const { pages } = screen.view.getState();
-  screen.view.setState({ pages: [pageOfStep(screen, upgradeViewOf(screen).page)] });
+  screen.view.setState({ pages: [pageOfStep(screen, getUpgradeView(screen).page)] });
   for (const closed of pages) screen.pageClosed(closed);
   screen.upgrade.start();
   run.open();

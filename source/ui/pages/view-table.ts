@@ -1,6 +1,6 @@
 import { filterSheet, type Section } from '../../views/sheet.ts';
 import type { ViewInput } from '../../views/view.ts';
-import { type ViewName, viewOf } from '../../views/views.ts';
+import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import { type PageName, pageOfTab } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView, topPage } from './commands.ts';
@@ -47,17 +47,17 @@ const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReading
   }),
 };
 
-export function readingsOf(screen: Screen, name: ViewName): OwnReadings {
+export function getViewReadings(screen: Screen, name: ViewName): OwnReadings {
   const { refresh } = screen;
   return readings[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
 }
 
-export function viewInputOf(screen: Screen, name: ViewName): ViewInput<unknown> {
+export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown> {
   const { marked } = screen.view.getState();
   const cluster = screen.cluster();
   return {
     cluster,
-    own: readingsOf(screen, name).getState(),
+    own: getViewReadings(screen, name).getState(),
     nodes: marked.length > 0 ? marked : cluster.nodes.ids,
     now: cluster.clock,
   };
@@ -73,45 +73,45 @@ interface Made {
 const made = new WeakMap<Screen, Map<ViewName, Made>>();
 
 function makeShown(screen: Screen, name: ViewName): Made {
-  const input = viewInputOf(screen, name);
+  const input = getViewInput(screen, name);
   const { filter } = pageView(screen, name);
   const of = [input.cluster, input.own, input.nodes, filter];
   const kept = made.get(screen) ?? new Map<ViewName, Made>();
   const before = kept.get(name);
   if (before?.of.every((one, at) => one === of[at])) return before;
-  const view = viewOf(name);
+  const view = getViewDefinition(name);
   const whole = view.table(input);
   const [table = whole] = filterSheet({ summary: '', sections: [whole], notes: [] }, filter).sections;
   const keys = new Set(table.rows.map(({ key }) => key));
-  const shown = { of, rows: view.rows(input).filter((row) => keys.has(view.keyOf(row))), table };
+  const shown = { of, rows: view.rows(input).filter((row) => keys.has(view.getKey(row))), table };
   made.set(screen, kept.set(name, shown));
   return shown;
 }
 
-export const tableOf = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
+export const getFilteredViewTable = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
 
 /** Returns the node tab that shows the view's rows if it is on top, and otherwise the view's own page. */
 export function pageOfView(screen: Screen, name: ViewName): PageName {
-  const { tab } = viewOf(name);
+  const { tab } = getViewDefinition(name);
   const page = tab && pageOfTab(tab);
   return page !== undefined && topPage(screen) === page ? page : name;
 }
 
 export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
-  const view = viewOf(name);
+  const view = getViewDefinition(name);
   const { rows } = makeShown(screen, name);
   const place = pageOfView(screen, name);
   const { cursor } = pageView(screen, place);
   const { address } = screen.view.getState().node;
   const isOwn = (row: unknown): boolean =>
-    place === name ? (view.isInitial?.(row) ?? false) : view.nodesOf(row).includes(address ?? '');
-  return rows.find((row) => view.keyOf(row) === cursor) ?? rows.find(isOwn) ?? rows[0];
+    place === name ? (view.isInitial?.(row) ?? false) : view.getNodes(row).includes(address ?? '');
+  return rows.find((row) => view.getKey(row) === cursor) ?? rows.find(isOwn) ?? rows[0];
 }
 
 /** If the row is about several nodes, this prefers the selected node and falls back to the first. */
 export function nodeAtCursor(screen: Screen, name: ViewName): string | null {
   const row = viewRowAtCursor(screen, name);
-  const addresses = row === undefined ? [] : viewOf(name).nodesOf(row);
+  const addresses = row === undefined ? [] : getViewDefinition(name).getNodes(row);
   const selected = screen.selectedId();
   return addresses.find((address) => address === selected) ?? addresses[0] ?? null;
 }

@@ -5,7 +5,7 @@ import { catalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
 import { type PageName, tabOfPage, tabPages } from '../core/page-names.ts';
 import type { Binding, Screen } from '../core/screen.ts';
-import { type Focus, focusOf } from '../core/view-state.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
 import { keysByUse } from '../help/key-order.ts';
 import { groupOfFocus } from '../help/key-words.ts';
 import { closeAllPages, closePage, pageView } from '../pages/commands.ts';
@@ -36,7 +36,7 @@ export interface PaletteEntry extends Findable {
 /** Returns the pane or page that gets the focus once the palette is closed. */
 export function placeBelow({ view }: Screen): Focus {
   const state = view.getState();
-  return focusOf({ ...state, pages: state.pages.filter((name) => name !== 'palette') });
+  return getFocus({ ...state, pages: state.pages.filter((name) => name !== 'palette') });
 }
 
 /** Closes the palette. All other pages close too, unless the target is directly below the palette. */
@@ -117,10 +117,10 @@ export const isAction = ({ focus, footer, keys }: Binding): boolean =>
 /** If the user has reassigned the key, returns the key of the action list, which also offers the action. */
 const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : userKey('actions', 'a'));
 
-const thereOf = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
+const getKeyLocation = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
 
 /** Returns e.g. "press f to defragment this member", preceded by any step that must come first. */
-function hintOf(screen: Screen, binding: Binding, place: Focus): string {
+function formatKeyHint(screen: Screen, binding: Binding, place: Focus): string {
   const [short = ''] = binding.description.split(/[;:,]/);
   const isThere = binding.focus.includes(placeBelow(screen));
   const first = ways[place]?.first ?? 'open its page';
@@ -128,7 +128,7 @@ function hintOf(screen: Screen, binding: Binding, place: Focus): string {
 }
 
 /** Maps each binding to the talosctl and kubectl commands that it stands for. */
-const commandsOf = (screen: Screen): ReadonlyMap<Binding | undefined, string> =>
+const mapBindingsToCommands = (screen: Screen): ReadonlyMap<Binding | undefined, string> =>
   new Map(catalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 
 /** In these views, the table's keys also act on the table's nodes, or on the node that is open. */
@@ -140,7 +140,7 @@ const hasItsRows = (below: Focus, place: Focus): boolean =>
 
 /** Builds the entries for the keys of the view below the palette, the node table and the services pane. */
 function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]): ReadonlyMap<Binding, PaletteEntry> {
-  const commands = commandsOf(screen);
+  const commands = mapBindingsToCommands(screen);
   const entries = new Map<Binding, PaletteEntry>();
   for (const place of new Set<Focus>([below, 'table', 'services'])) {
     const isSame = hasItsRows(below, place);
@@ -157,10 +157,10 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
         isHere: true,
         place,
         blocker: binding.unavailable?.(screen) ?? null,
-        ...(leads ? { there: thereOf(binding, place) } : {}),
+        ...(leads ? { there: getKeyLocation(binding, place) } : {}),
         run() {
           goTo(screen, binding.isOfRow && isSame ? below : place);
-          if (leads) screen.showNote(hintOf(screen, binding, place));
+          if (leads) screen.showNote(formatKeyHint(screen, binding, place));
           else binding.run(screen);
         },
       });
@@ -183,7 +183,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
     id: `${place} ${binding.keys[0] ?? binding.name}`,
     keys: isSameNode ? (route.label ?? '⇥') : keys,
     description: binding.description,
-    ...(binding.isPage ? {} : { there: thereOf(binding, place) }),
+    ...(binding.isPage ? {} : { there: getKeyLocation(binding, place) }),
     names: namesOfBinding(binding),
     context: place,
     isHere: binding.isPage === true,
@@ -199,7 +199,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
         showTab(screen, tab);
       }
       if (binding.isPage) binding.run(screen);
-      else screen.showNote(hintOf(screen, binding, place));
+      else screen.showNote(formatKeyHint(screen, binding, place));
     },
   };
 }

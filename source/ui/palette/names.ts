@@ -1,11 +1,11 @@
 import type { TabName } from '../../views/sheet.ts';
 import type { Binding } from '../core/screen.ts';
-import { handleOf } from '../help/key-order.ts';
+import { getBindingId } from '../help/key-order.ts';
 
 /** The displayed name comes first, then the synonyms that users of talosctl, kubectl, k9s and Linux type. */
 export type EntryNames = readonly [name: string, ...synonyms: string[]];
 
-/** Each key is a binding's first focus and its `handleOf` value. An unlisted binding uses its own name. */
+/** Each key is a binding's first focus and its `getBindingId` value. An unlisted binding uses its own name. */
 const ofBindings: Readonly<Record<string, EntryNames>> = {
   'table enter': ['open node', 'describe'],
   'table logs': ['logs', 'log', 'dmesg', 'kernel', 'tail'],
@@ -78,7 +78,7 @@ export function namesOfBinding(binding: Binding): EntryNames {
   const { name, footer, focus, description } = binding;
   const [brief = description] = description.split(/[;:,]/);
   const own = name?.replace(/^run-/, '').replaceAll('-', ' ') ?? footer ?? brief;
-  const listed = ofBindings[`${focus[0]} ${handleOf(binding)}`];
+  const listed = ofBindings[`${focus[0]} ${getBindingId(binding)}`];
   if (listed) return listed;
   return [own, ...[name, footer].flatMap((word) => word ?? [])];
 }

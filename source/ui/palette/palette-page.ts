@@ -26,7 +26,7 @@ function runEntry(screen: Screen, field: PageField): void {
 /** The widths are fixed so that nothing moves while the user types. */
 const widths = { mark: 3, name: 26, keys: 10 };
 
-function rowOf({ names: [name], keys, description, blocker, there, line }: PaletteEntry, columns: number): Line {
+function entryLine({ names: [name], keys, description, blocker, there, line }: PaletteEntry, columns: number): Line {
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const room = Math.max(1, columns - widths.mark - widths.name - widths.keys - 4);
   const refused = `${description.split(/[;:,]/)[0]} – ${blocker}`;
@@ -42,7 +42,7 @@ function rowOf({ names: [name], keys, description, blocker, there, line }: Palet
   ];
 }
 
-function detailsOf({ description, there, blocker, line }: PaletteEntry, columns: number): readonly Line[] {
+function entryDetailLines({ description, there, blocker, line }: PaletteEntry, columns: number): readonly Line[] {
   const what = hanging(' ', `${capital(description)}.`, columns);
   if (blocker !== null) return [...what, ...hanging(' ▲ ', `not now: ${blocker}`, columns, 'warning')];
   if (line !== undefined) {
@@ -61,10 +61,12 @@ function content(screen: Screen, columns: number): PageContent {
   const selected = entryAtCursor(screen, entries);
   return {
     head: [[span(' Actions and pages', 'bold'), span(' · type to search · ↑ ↓ select · ↵ run · esc back', 'dim')]],
-    rows: entries.map((entry) => rowOf(entry, columns)),
+    rows: entries.map((entry) => entryLine(entry, columns)),
     keys: entries.map(({ id }) => id),
     title: selected?.names[0] ?? 'no match',
-    details: selected ? detailsOf(selected, columns) : hanging(' ', 'Nothing matches. Try another word.', columns),
+    details: selected
+      ? entryDetailLines(selected, columns)
+      : hanging(' ', 'Nothing matches. Try another word.', columns),
   };
 }
 

@@ -27,14 +27,14 @@ const fits: readonly ((typed: string, entry: Findable) => boolean)[] = [
 /** At this rank, the query matches only part of a word, such as "top" in "stop". */
 const weakest = fits.length - 1;
 
-function fitOf(typed: string, entry: Findable): number {
+function getMatchRank(typed: string, entry: Findable): number {
   const at = fits.findIndex((matches) => matches(typed, entry));
   return at < 0 ? Number.POSITIVE_INFINITY : at;
 }
 
 /** Several words rank as a phrase, or else as their worst word, but then no better than a description match. */
 const fitOfAll = (typed: string, entry: Findable): number =>
-  Math.min(fitOf(typed, entry), Math.max(4, ...typed.split(' ').map((word) => fitOf(word, entry))));
+  Math.min(getMatchRank(typed, entry), Math.max(4, ...typed.split(' ').map((word) => getMatchRank(word, entry))));
 
 /** The penalty ranks a synonym or name prefix of a direct entry above an exact name on another page. */
 const elsewhere = 2.5;

@@ -1,4 +1,4 @@
-import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
+import { getViewDefinition, type ViewName, viewNames } from '../../views/views.ts';
 import { deployPages, type TabPage, tabOfPage, tabPages, type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import type { Focus } from '../core/view-state.ts';
@@ -65,6 +65,6 @@ export const ways: Readonly<Record<Focus, NavigationRoute | null>> = {
   kubeconfig: { key: 'K' },
   support: { key: 'B' },
   certificate: { key: 'N' },
-  ...record<ViewName>(viewNames, (name) => ({ key: viewOf(name).key })),
+  ...record<ViewName>(viewNames, (name) => ({ key: getViewDefinition(name).key })),
   ...record(tabPages, inNode),
 };

@@ -8,10 +8,10 @@ import type { Screen } from '../core/screen.ts';
 import { changeChoice, findChoiceBlocker, submitChoice } from '../pages/choice-rows.ts';
 import { changePage, openPage, pageView } from '../pages/commands.ts';
 import { findVerdictBlocker } from '../pages/plan-lines.ts';
-import { findManifestsRunBlocker, isOwnRunInProgress, runOf } from '../pages/run-view.ts';
+import { findManifestsRunBlocker, getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
 import { goToPage, isWizardOpen, openWizard } from '../pages/upgrade-view.ts';
 import { listUnfolded } from '../text/check-lines.ts';
-import { optionsOf, type PowerOption } from './options.ts';
+import { listPowerOptions, type PowerOption } from './options.ts';
 import { powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { defaultTasks, type PowerKind } from './tasks.ts';
@@ -19,7 +19,7 @@ import { defaultTasks, type PowerKind } from './tasks.ts';
 function otherRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
-  if (view.kind === 'theirs' && runOf(view)?.state.phase !== 'ended') return view.words;
+  if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.words;
   return isOwnRunInProgress(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
 }
 
@@ -99,7 +99,7 @@ export function changeOption(screen: Screen, direction: 1 | -1): void {
 /** Applies the list of user disks that was typed. */
 export function submitOption(screen: Screen, field: PageField): void {
   const now = powerNow(screen);
-  const options = now ? optionsOf(now.request.task, now.abilities) : [];
+  const options = now ? listPowerOptions(now.request.task, now.abilities) : [];
   submitChoice(screen, 'power', options, field, (wanted) => wantTask(screen, wanted));
 }
 

@@ -2,14 +2,14 @@ import { trialText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { type ApplyTask, type PowerTask, type Reset, wipesEphemeral } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import { type ChoiceRow, choiceOf } from '../pages/choice-rows.ts';
+import { buildChoiceRow, type ChoiceRow } from '../pages/choice-rows.ts';
 import type { Abilities } from './plan.ts';
 
 export type PowerOption = ChoiceRow<PowerTask>;
 type Task<K extends PowerTask['kind']> = Extract<PowerTask, { readonly kind: K }>;
 
 const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abilities) => [
-  choiceOf(task, { key: 'mode', label: 'mode' }, [
+  buildChoiceRow(task, { key: 'mode', label: 'mode' }, [
     {
       value: 'default',
       short: 'clean stop, skips the firmware (kexec)',
@@ -30,7 +30,7 @@ const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abi
       change: { mode: 'force' },
     },
   ]),
-  choiceOf(task, { key: 'drain', label: 'drain first' }, [
+  buildChoiceRow(task, { key: 'drain', label: 'drain first' }, [
     {
       value: 'yes',
       short: 'its pods move to other nodes',
@@ -50,7 +50,7 @@ const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abi
 const cannotStart = 'It cannot be started from here. Use its power button or management board (BMC).';
 
 const shutdownOption = (task: Task<'shutdown'>) =>
-  choiceOf(task, { key: 'force', label: 'force', help: cannotStart }, [
+  buildChoiceRow(task, { key: 'force', label: 'force', help: cannotStart }, [
     {
       value: 'no',
       short: 'cordoned and drained first',
@@ -72,7 +72,7 @@ function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
   const help = hasControlPlane
     ? 'If you reset one of three control planes, two are left, and etcd stops if either fails.'
     : '';
-  return choiceOf(task, { key: 'graceful', label: 'graceful', help }, [
+  return buildChoiceRow(task, { key: 'graceful', label: 'graceful', help }, [
     {
       value: 'yes',
       short: hasControlPlane ? 'drained, leaves etcd' : 'drained',
@@ -97,7 +97,7 @@ function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
  */
 const modeOption = (task: Reset) =>
-  choiceOf(task, { key: 'wipeMode', label: 'wipes' }, [
+  buildChoiceRow(task, { key: 'wipeMode', label: 'wipes' }, [
     {
       value: 'all',
       short: 'the system disk and the listed user disks',
@@ -123,7 +123,7 @@ const modeOption = (task: Reset) =>
 function partitionsOption(task: Reset) {
   const isOut = task.wipeMode === 'user-disks';
   const blocker = isOut ? 'only user disks are wiped' : null;
-  return choiceOf(task, { key: 'labels', label: 'system disk' }, [
+  return buildChoiceRow(task, { key: 'labels', label: 'system disk' }, [
     {
       ...(isOut
         ? { value: 'nothing' }
@@ -183,7 +183,7 @@ function disksOption(task: Reset): PowerOption {
 
 const resetOptions = (task: Reset, abilities: Abilities): readonly PowerOption[] => [
   gracefulOption(task, abilities),
-  choiceOf(task, { key: 'reboot', label: 'afterwards', help: 'talosctl powers off by default.' }, [
+  buildChoiceRow(task, { key: 'reboot', label: 'afterwards', help: 'talosctl powers off by default.' }, [
     {
       value: 'reboot',
       means: 'The machine boots from what is left on its disks, or from the network.',
@@ -196,7 +196,7 @@ const resetOptions = (task: Reset, abilities: Abilities): readonly PowerOption[]
   disksOption(task),
   ...(abilities.hasControlPlane
     ? [
-        choiceOf(task, { key: 'snapshot', label: 'snapshot' }, [
+        buildChoiceRow(task, { key: 'snapshot', label: 'snapshot' }, [
           {
             value: 'yes',
             short: 'of etcd, before the first node',
@@ -214,7 +214,7 @@ const resetOptions = (task: Reset, abilities: Abilities): readonly PowerOption[]
 ];
 
 function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly PowerOption[] {
-  const drain = choiceOf(upgrade, { key: 'evict', label: 'drain first' }, [
+  const drain = buildChoiceRow(upgrade, { key: 'evict', label: 'drain first' }, [
     { value: 'no', short: 'pods keep running while the kubelet restarts', change: { drain: false } },
     {
       value: 'yes',
@@ -223,7 +223,7 @@ function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly P
       change: { drain: true },
     },
   ]);
-  const workers = choiceOf(upgrade, { key: 'workers', label: 'workers' }, [
+  const workers = buildChoiceRow(upgrade, { key: 'workers', label: 'workers' }, [
     { value: 'confirm each', change: { workersInRow: false } },
     { value: 'confirm once', short: 'the run stops if one fails', change: { workersInRow: true } },
   ]);
@@ -246,7 +246,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
   if (rest.upgrade) return upgradeOptions({ ...rest, removes }, rest.upgrade);
   const task = { ...rest, removes };
   const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
-  const trial = choiceOf(
+  const trial = buildChoiceRow(
     task,
     { key: 'trial', label: 'trial', help },
     [60, 120, 300, 600].map((seconds) => ({
@@ -257,7 +257,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
   if (task.source === 'edit') return [trial];
   return [
     trial,
-    choiceOf(task, { key: 'removes', label: 'only on the node' }, [
+    buildChoiceRow(task, { key: 'removes', label: 'only on the node' }, [
       {
         value: 'keep',
         short: 'settings not in the folder are kept',
@@ -271,7 +271,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
         change: { removes: true },
       },
     ]),
-    choiceOf(task, { key: 'kubernetes', label: 'Kubernetes versions' }, [
+    buildChoiceRow(task, { key: 'kubernetes', label: 'Kubernetes versions' }, [
       {
         value: 'no',
         short: 'stay as they are',
@@ -289,7 +289,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
 }
 
 /** The options are in display order. */
-export function optionsOf(task: PowerTask, abilities: Abilities): readonly PowerOption[] {
+export function listPowerOptions(task: PowerTask, abilities: Abilities): readonly PowerOption[] {
   switch (task.kind) {
     case 'reboot':
       return rebootOptions(task, abilities);

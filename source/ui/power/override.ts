@@ -75,15 +75,15 @@ export function overrideTyped(screen: Screen, { state }: PageField, check = chec
   setOverrides(screen, [...chosen(screen), ...matches.map(({ address, key }) => ({ check: check.id, address, key }))]);
 }
 
-const overridesOf = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>
+const listCheckOverrides = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>
   chosen(screen).filter(({ check }) => check === here?.id);
 
 export function findPowerUndoBlocker(screen: Screen): string | null {
-  return overridesOf(screen, checkAtCursor(screen)).length > 0 ? null : 'no override to undo in this row';
+  return listCheckOverrides(screen, checkAtCursor(screen)).length > 0 ? null : 'no override to undo in this row';
 }
 
 export function takeBackPowerOverride(screen: Screen, check = checkAtCursor(screen)): void {
-  const here = overridesOf(screen, check);
+  const here = listCheckOverrides(screen, check);
   setOverrides(
     screen,
     chosen(screen).filter((one) => !here.includes(one)),

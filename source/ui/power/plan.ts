@@ -1,5 +1,5 @@
 import { lastValue } from '../../domain/loaded.ts';
-import { compareMinors, minorOf } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { isOnlyControlPlane, nobodyToUncordon } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
@@ -25,7 +25,7 @@ export interface Abilities {
 const firstMinor = { drain: '1.13', force: '1.12' } as const;
 
 function isBefore(version: string | null, minor: string): boolean {
-  const own = version === null ? null : minorOf(version);
+  const own = version === null ? null : getMinorVersion(version);
   return own !== null && compareMinors(own, minor) < 0;
 }
 
@@ -60,7 +60,7 @@ function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
   return system == null ? null : `Talos ${system} does not support it, ${force} does`;
 }
 
-function abilitiesOf(screen: Screen, addresses: readonly string[]): Abilities {
+function getPowerCapabilities(screen: Screen, addresses: readonly string[]): Abilities {
   const { byId } = screen.cluster().nodes;
   const nodes = addresses.flatMap((address) => byId[address] ?? []);
   return {
@@ -84,7 +84,7 @@ interface Made {
 const made = new WeakMap<Screen, Made>();
 
 /** Unless the user chose otherwise, a reboot drains if possible. */
-function requestOf({ request, isDrainChosen }: PowerView, { drainBlocker }: Abilities): PowerRequest {
+function applyDrainDefault({ request, isDrainChosen }: PowerView, { drainBlocker }: Abilities): PowerRequest {
   const { task } = request;
   if (task.kind !== 'reboot' || isDrainChosen) return request;
   return { ...request, task: { ...task, drain: drainBlocker === null } };
@@ -98,8 +98,8 @@ export function powerNow(screen: Screen): PowerNow | null {
   const from: Made['from'] = [screen.cluster(), survey.getState(), run.getState(), power];
   const last = made.get(screen);
   if (last?.from.every((part, index) => part === from[index])) return last.now;
-  const abilities = abilitiesOf(screen, power.request.addresses);
-  const request = requestOf(power, abilities);
+  const abilities = getPowerCapabilities(screen, power.request.addresses);
+  const request = applyDrainDefault(power, abilities);
   const now = { request, abilities, plan: screen.sources.power.plan(request) };
   made.set(screen, { from, now });
   return now;

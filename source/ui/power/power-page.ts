@@ -15,10 +15,10 @@ import { closePower, findPowerStartBlocker, submitOption, targetOfUpgrade } from
 import { getPowerOverridePrompt, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
-import { powerTitle, storyOf } from './tasks.ts';
+import { explainPowerTask, powerTitle } from './tasks.ts';
 
 function storyLines(screen: Screen, { request, abilities, plan }: PowerNow, columns: number): readonly Line[] {
-  const { sentences, isForGood } = storyOf(request.task, abilities, request.addresses.length > 1);
+  const { sentences, isForGood } = explainPowerTask(request.task, abilities, request.addresses.length > 1);
   const command = plan.nodes.length === 1 ? plan.nodes[0]?.command : null;
   return paragraphs([
     sentences.flatMap((sentence, index) =>
@@ -115,7 +115,7 @@ function rowTitle({ request: { task } }: PowerNow, row: PowerRow): string {
 }
 
 /** The verdict includes the number of warnings, because their rows may be off screen. */
-function verdictOf({ plan }: PowerNow): Line {
+function verdictLine({ plan }: PowerNow): Line {
   const passed = overridden(plan).length;
   const note = passed === 0 ? '' : `, ${passed} overridden`;
   switch (plan.verdict) {
@@ -165,7 +165,7 @@ const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly L
     ...(remedy === null ? [] : hanging('   → ', remedy, columns)),
   ]);
 
-function headOf(screen: Screen, now: PowerNow, columns: number): readonly Line[] {
+function headerLines(screen: Screen, now: PowerNow, columns: number): readonly Line[] {
   const { task, addresses } = now.request;
   const [only] = addresses.length === 1 ? addresses : [];
   const heading = only
@@ -173,7 +173,7 @@ function headOf(screen: Screen, now: PowerNow, columns: number): readonly Line[]
     : [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
   const next = nextText(screen, now);
   return [
-    [span(` ${heading} · `, 'bold'), ...verdictOf(now)],
+    [span(` ${heading} · `, 'bold'), ...verdictLine(now)],
     ...(next === null ? [] : [[span(` ${next}`)]]),
     ...(now.plan.verdict === 'nothing to do' ? nothingToApplyLines(now.plan, columns) : []),
   ];
@@ -184,7 +184,7 @@ function content(screen: Screen, columns: number): PageContent {
   if (!now) return { head: [], rows: [], keys: [], title: '', details: [] };
   const rows = powerRows(now, columns);
   const row = powerRowAtCursor(screen, rows);
-  const head = headOf(screen, now, columns);
+  const head = headerLines(screen, now, columns);
   return {
     head,
     gapAfter: head.length,

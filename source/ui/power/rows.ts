@@ -7,9 +7,9 @@ import { pageView } from '../pages/commands.ts';
 import { summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
 import { type Line, span, statusGlyphs } from '../text/lines.ts';
-import { optionsOf, type PowerOption } from './options.ts';
+import { listPowerOptions, type PowerOption } from './options.ts';
 import { findingsAbout, type PowerNow } from './plan.ts';
-import { storyOf } from './tasks.ts';
+import { explainPowerTask } from './tasks.ts';
 
 export type PowerRow = { readonly key: string; readonly line: Line } & (
   | { readonly kind: 'story' }
@@ -27,16 +27,16 @@ const roleFrom = 80;
 /** More nodes would push the checks off the screen, so the checks then come first. */
 const maxNodesBeforeChecks = 5;
 
-const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+const measureColumn = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
 
 function storyRow({ request, abilities }: PowerNow): PowerRow {
-  const { short, isForGood } = storyOf(request.task, abilities);
+  const { short, isForGood } = explainPowerTask(request.task, abilities);
   return { key: 'story', kind: 'story', line: [span(short, isForGood ? 'warning' : 'plain')] };
 }
 
 function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
-  const options = optionsOf(request.task, abilities);
-  const width = widthOf(options.map(({ label }) => label));
+  const options = listPowerOptions(request.task, abilities);
+  const width = measureColumn(options.map(({ label }) => label));
   return options.map((option) => ({
     key: `option ${option.key}`,
     kind: 'option',
@@ -54,7 +54,7 @@ function findingCountLine(plan: PowerPlan, address: string): Line {
 const inOneLine = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
-function changesOf(plan: PowerPlan, { address, does }: PowerNode): string {
+function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNode): string {
   if (does.length > 0) return inOneLine(does);
   const isBlocked = findingsAbout(plan, address).some(({ status }) => status === 'blocked');
   return isBlocked ? '' : `${statusGlyphs.reading} reading`;
@@ -65,8 +65,8 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
   const names = fitNames(nodes, maxNameWidth);
-  const width = widthOf(names);
-  const roleWidth = columns < roleFrom ? 0 : widthOf(nodes.map(({ role }) => roleText(role)));
+  const width = measureColumn(names);
+  const roleWidth = columns < roleFrom ? 0 : measureColumn(nodes.map(({ role }) => roleText(role)));
   const digits = String(nodes.length).length;
   return nodes.map((node, index) => {
     const role = roleWidth === 0 ? '' : `${toWidth(roleText(node.role), roleWidth)}${gap}`;
@@ -79,7 +79,7 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
         span(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
         // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
-        span(isApply ? changesOf(plan, node) : (node.place ?? ''), 'dim'),
+        span(isApply ? describeNodeChanges(plan, node) : (node.place ?? ''), 'dim'),
       ],
     };
   });

@@ -124,7 +124,7 @@ function applyStory({ trial, source }: ApplyTask): Story {
   };
 }
 
-export function storyOf(task: PowerTask, abilities: Abilities, isSeveral = false): Story {
+export function explainPowerTask(task: PowerTask, abilities: Abilities, isSeveral = false): Story {
   switch (task.kind) {
     case 'reboot':
       return reboot(task, isSeveral);

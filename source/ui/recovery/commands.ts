@@ -5,7 +5,7 @@ import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { focusOf } from '../core/view-state.ts';
+import { getFocus } from '../core/view-state.ts';
 import {
   changePage,
   closePage,
@@ -19,11 +19,11 @@ import { createSilence } from '../pages/silence.ts';
 
 export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
 
-export const sessionOf = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
+export const getRecoverySession = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
 
 /** Returns the session, or null if there is none or it has ended. */
 export function openSession(screen: Screen): RecoverySession | null {
-  const session = sessionOf(screen);
+  const session = getRecoverySession(screen);
   return session?.result === null ? session : null;
 }
 
@@ -50,7 +50,7 @@ export function planTask(
   task: RecoveryTask,
   start: () => string | (() => void),
 ): string | (() => void) {
-  if (sessionOf(screen)?.request.task === task) return () => openPage(screen, 'recovery');
+  if (getRecoverySession(screen)?.request.task === task) return () => openPage(screen, 'recovery');
   const other = openSession(screen)?.request.task;
   if (other) return `the ${recoveryNouns[other]} is in progress; press ${keyOfTask(other)} to see it`;
   return findPermissionBlocker(screen.cluster(), guardOfTask[task]) ?? start();
@@ -71,7 +71,7 @@ export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
 }
 
 export function stopRecovery(screen: Screen): void {
-  const isHalfDone = sessionOf(screen)?.isHalfDone;
+  const isHalfDone = getRecoverySession(screen)?.isHalfDone;
   screen.sources.recovery.stop(isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.');
 }
 
@@ -91,18 +91,18 @@ export function leaveRecovery(screen: Screen): void {
 }
 
 export function openRecoveryField(screen: Screen): void {
-  const question = sessionOf(screen)?.question;
+  const question = getRecoverySession(screen)?.question;
   if (question) openPageField(screen, 'recovery', 'confirm', '', question.ticket);
 }
 
 /** Redraws the session after each change, and protects its prompts from keys typed before they appeared. */
 export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
   const { view, sources } = screen;
-  const isHere = (): boolean => focusOf(view.getState()) === 'recovery';
+  const isHere = (): boolean => getFocus(view.getState()) === 'recovery';
   let asked = noPromptState;
   const silence = createSilence(
     {
-      question: () => (isHere() ? (sessionOf(screen)?.question?.ticket ?? null) : null),
+      question: () => (isHere() ? (getRecoverySession(screen)?.question?.ticket ?? null) : null),
       asked: () => asked,
       isTypedForNothing: (question) => (pageView(screen, 'recovery').field?.ticket ?? question) !== question,
       isHere,

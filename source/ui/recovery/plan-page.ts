@@ -8,18 +8,18 @@ import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pag
 import { pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { plannedStepLines } from '../text/commands.ts';
-import { blank, hanging, lineOf } from '../text/lines.ts';
+import { blank, hanging, toLine } from '../text/lines.ts';
 import type { RecoveryDraft } from './commands.ts';
 
 type Row = ChoiceRow<RecoveryDraft>;
-type DraftOf<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
+type DraftForTask<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
 
 /** A secret key is rejected here because later messages would print it as a path. */
 const getPathError = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
 
 const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
 
-const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
+const backupRows = (draft: DraftForTask<'backup'>): readonly Row[] => [
   {
     key: 'path',
     label: 'save to',
@@ -56,7 +56,7 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
   },
 ];
 
-const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
+const restoreRows = (draft: DraftForTask<'restore'>): readonly Row[] => [
   {
     key: 'path',
     label: 'snapshot',
@@ -77,16 +77,16 @@ const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
   },
 ];
 
-export const draftOf = ({ sources }: Screen): RecoveryDraft | null => sources.recovery.getState().draft;
+export const getRecoveryDraft = ({ sources }: Screen): RecoveryDraft | null => sources.recovery.getState().draft;
 
-function rowsOf(screen: Screen): readonly Row[] {
-  const draft = draftOf(screen);
+function listDraftRows(screen: Screen): readonly Row[] {
+  const draft = getRecoveryDraft(screen);
   if (draft === null) return [];
   return draft.task === 'backup' ? backupRows(draft) : restoreRows(draft);
 }
 
 export function draftRowAt(screen: Screen): Row | undefined {
-  const rows = rowsOf(screen);
+  const rows = listDraftRows(screen);
   return rows.find(({ key }) => key === pageView(screen, 'recovery-plan').cursor) ?? rows[0];
 }
 
@@ -115,7 +115,7 @@ const plans = {
 const beforeValue = 18;
 
 function content(screen: Screen, columns: number): PageContent {
-  const [draft, rows, row] = [draftOf(screen), rowsOf(screen), draftRowAt(screen)];
+  const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), draftRowAt(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
   const { title, start, notes } = plans[draft.task];
   const idle = draft.path ? `${userKey('continue', 'c')} to start` : '↵ to choose a snapshot';
@@ -125,7 +125,7 @@ function content(screen: Screen, columns: number): PageContent {
     { title: 'Equivalent command', commands: [sanitizeLine(recoveryCommand(draft))] },
   ];
   return {
-    head: [lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
+    head: [toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
     // Paths are clipped in the middle so that the file name stays visible.
     rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),
     keys: rows.map(({ key }) => key),
@@ -141,7 +141,7 @@ export const recoveryPlanPage: PageDefinition = {
     label: (screen) => ` ${draftRowAt(screen)?.label}:`,
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'recovery-plan', rowsOf(screen), field, screen.sources.recovery.setDraft),
+      submitChoice(screen, 'recovery-plan', listDraftRows(screen), field, screen.sources.recovery.setDraft),
     confirms: () => false,
   },
 };

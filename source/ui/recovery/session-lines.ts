@@ -5,7 +5,7 @@ import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../do
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, paragraphs, span, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
+import { blank, hanging, type Line, lineToText, paragraphs, span, statusGlyphs, type Tone } from '../text/lines.ts';
 import { nextKeyLines, resultLines } from '../text/summary.ts';
 
 const statuses = {
@@ -30,7 +30,7 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
   if (kind === 'loss') {
     const sign = span(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
-      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, span(textOf(row).trimStart())] : row)),
+      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, span(lineToText(row).trimStart())] : row)),
     );
   }
   return lines.flatMap((line, at) =>

@@ -3,13 +3,13 @@ import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
 import type { PageField } from '../core/page-states.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
-import { shareOf } from '../format/layout.ts';
+import { layoutListPage } from '../format/layout.ts';
 import { changePage, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, lineOf } from '../text/lines.ts';
+import { blank, hanging, toLine } from '../text/lines.ts';
 import { progressLines, wheelAt } from '../text/progress.ts';
-import { leaveRecovery, openSession, sessionOf } from './commands.ts';
+import { getRecoverySession, leaveRecovery, openSession } from './commands.ts';
 import { historyLines, sessionLines } from './session-lines.ts';
 
 const phaseNames: Readonly<Record<RecoveryPhase, string>> = {
@@ -23,27 +23,27 @@ const phaseNames: Readonly<Record<RecoveryPhase, string>> = {
   'delete node': 'delete Node object',
 };
 
-function titleOf(request: RecoveryRequest): string {
+function getSessionTitle(request: RecoveryRequest): string {
   if (request.task === 'replace') return `Replace ${request.name}`;
   return request.task === 'backup' ? 'Back up etcd' : 'Restore etcd';
 }
 
-function stateOf({ question, result }: RecoverySession): string {
+function describeSessionState({ question, result }: RecoverySession): string {
   if (result) return 'result';
   return question ? 'waiting for your confirmation' : 'in progress';
 }
 
 function hasMore(screen: Screen, shown: PageContent): boolean {
-  const { details } = shareOf({ ...shown, cursor: 0 }, screen.layout().page);
+  const { details } = layoutListPage({ ...shown, cursor: 0 }, screen.layout().page);
   return pageView(screen, 'recovery').top + details < shown.details.length;
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const session = sessionOf(screen);
+  const session = getRecoverySession(screen);
   const empty = { head: [], rows: [], keys: [], title: '', details: [] };
   if (!session) return empty;
   const { request, question, result, words } = session;
-  const title = lineOf(` ${titleOf(request)} · ${clusterTitle(screen)}`, 'bold');
+  const title = toLine(` ${getSessionTitle(request)} · ${clusterTitle(screen)}`, 'bold');
   if (pageView(screen, 'recovery').isWhole) {
     return {
       ...empty,
@@ -68,7 +68,7 @@ function content(screen: Screen, columns: number): PageContent {
   const shown = {
     ...empty,
     head: [title, ...progressLines(phases, now, columns, hasBars ? phases.length : 0)],
-    title: stateOf(session),
+    title: describeSessionState(session),
     details: [...doing, ...sessionLines(session, columns)],
   };
   return question && hasMore(screen, shown) ? { ...shown, title: '↓ read to the end, then confirm' } : shown;
@@ -94,7 +94,7 @@ export const recoveryPage: PageDefinition = {
   onClose: leaveRecovery,
   field: confirmField('recovery', {
     ask(screen, { ticket }) {
-      const question = sessionOf(screen)?.question;
+      const question = getRecoverySession(screen)?.question;
       return question?.ticket === ticket ? question : null;
     },
     confirmed,

@@ -2,7 +2,7 @@ import { initialRehearsal, type RehearsalView } from '../core/page-states.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { faultAtCursor, faultPlace, moveCursor, movePlace, rehearsalRows, toggleFault } from './rehearsal-view.ts';
 
-const viewOf = (screen: Screen): RehearsalView => screen.view.getState().rehearsal;
+const getPickerState = (screen: Screen): RehearsalView => screen.view.getState().rehearsal;
 
 function change(screen: Screen, rehearsal: RehearsalView): void {
   screen.view.setState({ rehearsal });
@@ -30,28 +30,28 @@ export function openRehearsal(screen: Screen): void {
 }
 
 export function moveRehearsal(screen: Screen, steps: number): void {
-  change(screen, moveCursor(viewOf(screen), steps));
+  change(screen, moveCursor(getPickerState(screen), steps));
 }
 
 function findMoveFaultBlocker(screen: Screen): string | null {
-  const row = faultAtCursor(viewOf(screen));
+  const row = faultAtCursor(getPickerState(screen));
   if (row?.fault === null) return 'this row sets no fault';
   if (!row?.isOfNode) return 'this fault affects the whole cluster';
   return inOrder(screen).length < 2 ? 'no other node' : null;
 }
 
 function changePlace(screen: Screen, direction: 1 | -1): void {
-  change(screen, movePlace(viewOf(screen), inOrder(screen), usualPlace(screen), direction));
+  change(screen, movePlace(getPickerState(screen), inOrder(screen), usualPlace(screen), direction));
 }
 
 function markRow(screen: Screen): void {
-  change(screen, toggleFault(viewOf(screen), usualPlace(screen)));
+  change(screen, toggleFault(getPickerState(screen), usualPlace(screen)));
 }
 
 /** Turns on all marked faults and refreshes everything. */
 function beginRehearsal(screen: Screen): void {
   const { faults } = screen;
-  const view = viewOf(screen);
+  const view = getPickerState(screen);
   for (const row of view.rows) {
     if (row.fault === null || !view.marked.includes(row.fault)) continue;
     const place = faultPlace(view, row, usualPlace(screen)) ?? '';

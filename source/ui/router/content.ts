@@ -1,13 +1,17 @@
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type LayoutContent, shareOf } from '../format/layout.ts';
+import { type LayoutContent, layoutListPage } from '../format/layout.ts';
 import { changePage, pageView, topPage } from '../pages/commands.ts';
 import type { FieldDefinition, PageContent } from '../pages/page.ts';
 import { pages } from './registry.ts';
 
 /** If the selected row no longer exists, the cursor falls back to the initial or first row. */
-export function contentOf(screen: Screen, name: PageName, columns: number): LayoutContent & Pick<PageContent, 'keys'> {
+export function buildPageContent(
+  screen: Screen,
+  name: PageName,
+  columns: number,
+): LayoutContent & Pick<PageContent, 'keys'> {
   const { keys, initial, ...content } = pages[name].content(screen, columns);
   const { cursor, isWhole } = pageView(screen, name);
   const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [] } : content;
@@ -16,11 +20,11 @@ export function contentOf(screen: Screen, name: PageName, columns: number): Layo
 }
 
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
-function roomOf(screen: Screen, name: PageName, content: LayoutContent): number {
+function countVisibleLines(screen: Screen, name: PageName, content: LayoutContent): number {
   const { page, needs } = screen.layout();
   const { first, detailRows } = pages[name];
   if (detailRows) return detailRows(screen, needs.columns, page);
-  const { rows, details } = shareOf(content, first ? page - 1 : page);
+  const { rows, details } = layoutListPage(content, first ? page - 1 : page);
   return content.rows.length === 0 ? details : rows;
 }
 
@@ -31,10 +35,10 @@ export function movePage(screen: Screen, steps: number): void {
   const name = topPage(screen);
   if (name === null) return;
   const { columns } = screen.layout().needs;
-  const content = contentOf(screen, name, columns);
+  const content = buildPageContent(screen, name, columns);
   const { cursor, rows, keys, details } = content;
   if (rows.length === 0) {
-    const overflow = Math.max(0, details.length - roomOf(screen, name, content));
+    const overflow = Math.max(0, details.length - countVisibleLines(screen, name, content));
     changePage(screen, name, { top: within(pageView(screen, name).top + steps, overflow) });
     return;
   }
@@ -47,7 +51,10 @@ export function movePage(screen: Screen, steps: number): void {
 export function pageLines(screen: Screen): number {
   const name = topPage(screen);
   if (name === null) return 1;
-  return Math.max(1, roomOf(screen, name, contentOf(screen, name, screen.layout().needs.columns)) - 1);
+  return Math.max(
+    1,
+    countVisibleLines(screen, name, buildPageContent(screen, name, screen.layout().needs.columns)) - 1,
+  );
 }
 
 interface OpenField {
@@ -57,7 +64,7 @@ interface OpenField {
 }
 
 /** Returns the top page's text field, or null if none is open. */
-export function openPageFieldOf(screen: Screen): OpenField | null {
+export function getActivePageField(screen: Screen): OpenField | null {
   const name = topPage(screen);
   if (name === null || screen.view.getState().dialog !== 'none') return null;
   const { field } = pageView(screen, name);

@@ -7,7 +7,7 @@ import type { Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
-import { contentOf } from './content.ts';
+import { buildPageContent } from './content.ts';
 import { pages } from './registry.ts';
 
 /** Re-renders the component whenever one of these sources changes. */
@@ -54,7 +54,7 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage
-      content={contentOf(screen, name, columns)}
+      content={buildPageContent(screen, name, columns)}
       first={pages[name].first?.(screen, columns) ?? null}
       scrolled={top}
       columns={columns}

@@ -1,7 +1,7 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { choicesOf } from '../../domain/run/choices.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
 import { getRunConfirmationText } from '../../domain/run/words.ts';
@@ -11,18 +11,18 @@ import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { changePage, openPageField, pageView } from '../pages/commands.ts';
 import type { ConfirmQuestion } from '../pages/confirm-field.ts';
-import { minWidthForBothLogs, nodeAtTurn, runOf, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
-import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts';
+import { getRunProgress, minWidthForBothLogs, nodeAtTurn, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
+import { changeUpgrade, getUpgradeView, goToPage, readOnly } from '../pages/upgrade-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
-  changeUpgrade(screen, { run: { ...upgradeViewOf(screen).run, ...change } });
+  changeUpgrade(screen, { run: { ...getUpgradeView(screen).run, ...change } });
 }
 
-const stateOf = (screen: Screen) => runOf(screen.upgrade.run.getState())?.state ?? null;
+const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getState())?.state ?? null;
 
 /** Starts the run. This only takes an etcd snapshot and pulls images; the nodes stay up. */
 export function startPlannedRun(screen: Screen): void {
-  const problem = screen.upgrade.run.begin(upgradeViewOf(screen).choices);
+  const problem = screen.upgrade.run.begin(getUpgradeView(screen).choices);
   if (problem === null) goToPage(screen, 'run');
   else screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
 }
@@ -50,10 +50,10 @@ const noQuestion: Readonly<Record<Phase, string>> = {
 };
 
 export function findRunConfirmBlocker(screen: Screen): string | null {
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   const blocker = findRunControlBlocker(screen);
   if (blocker !== null || !state) return blocker;
-  const { question, isHeld } = upgradeViewOf(screen).run;
+  const { question, isHeld } = getUpgradeView(screen).run;
   return question !== null && !isHeld ? null : noQuestion[state.phase];
 }
 
@@ -63,7 +63,7 @@ function openField(screen: Screen, kind: string, ticket = 0): void {
 }
 
 export function openConfirm(screen: Screen): void {
-  const { question } = upgradeViewOf(screen).run;
+  const { question } = getUpgradeView(screen).run;
   if (question === null) return;
   openField(screen, 'confirm', question);
 }
@@ -75,7 +75,7 @@ export function openNodeConfirmIfReady(screen: Screen): void {
 
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
 export function getNodeConfirmPrompt(screen: Screen): ConfirmQuestion | null {
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   return state && getRunConfirmationText(state);
 }
 
@@ -96,9 +96,9 @@ const notOffered: Readonly<Record<Choice, string>> = {
 
 export function findRunChoiceBlocker(screen: Screen, choice: Choice): string | null {
   const blocker = findRunControlBlocker(screen);
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
-  return choicesOf(state).includes(choice) ? null : notOffered[choice];
+  return listAvailableChoices(state).includes(choice) ? null : notOffered[choice];
 }
 
 export function choose(screen: Screen, choice: Choice): void {
@@ -112,7 +112,7 @@ export function openChoice(screen: Screen, choice: TypedChoice): void {
 }
 
 export function openSaveReport(screen: Screen): void {
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   if (!state) return;
   const { clusterName, step, task } = state.plan;
   const title = `talos-${task.kind} ${clusterName} ${step?.to ?? ''}`.trim();
@@ -120,24 +120,24 @@ export function openSaveReport(screen: Screen): void {
 }
 
 export function findReportBlocker(screen: Screen): string | null {
-  return runOf(screen.upgrade.run.getState())?.report == null ? 'the report is still being written' : null;
+  return getRunProgress(screen.upgrade.run.getState())?.report == null ? 'the report is still being written' : null;
 }
 
 export async function copyReport(screen: Screen): Promise<void> {
-  const report = runOf(screen.upgrade.run.getState())?.report;
+  const report = getRunProgress(screen.upgrade.run.getState())?.report;
   if (report) screen.showNote(await screen.takeAway.copy(report));
 }
 
 /** Returns true if the run is paused, or will pause after the node in progress. */
 export function isPaused(screen: Screen): boolean {
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   return state?.phase === 'paused' || (state?.phase === 'working' && state.pauseWanted !== null);
 }
 
 export function findPauseBlocker(screen: Screen): string | null {
   const blocker = findRunControlBlocker(screen);
   if (blocker !== null) return blocker;
-  const state = stateOf(screen);
+  const state = getRunState(screen);
   if (state && isInFinalCheck(state)) return 'every node has had its turn';
   return state?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
 }
@@ -162,9 +162,9 @@ export async function collectSupport(screen: Screen): Promise<void> {
 /** Shows the next log, or hides the log after the last one. */
 export function switchLog(screen: Screen): void {
   const view = screen.upgrade.run.getState();
-  const shown = shownRunLog(upgradeViewOf(screen).run, view);
+  const shown = shownRunLog(getUpgradeView(screen).run, view);
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
-  const isStarted = ['working', 'failed'].includes(stateOf(screen)?.phase ?? '');
+  const isStarted = ['working', 'failed'].includes(getRunState(screen)?.phase ?? '');
   if (shown === 'none') changeRun(screen, { log: isStarted ? 'talosctl' : 'kernel' });
   else changeRun(screen, { log: isLast ? 'none' : 'kernel' });
 }

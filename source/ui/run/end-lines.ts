@@ -1,23 +1,23 @@
 import { durationText } from '../../domain/duration.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
-import { describeDowngradeOption, nextOf, type RunReport } from '../../domain/run/report.ts';
+import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
 import { hasSucceeded, isComplete, upgradeIn } from '../../domain/run/turn.ts';
 import { describeRunPhase } from '../../domain/run/words.ts';
-import { counted, someOf } from '../../domain/words.ts';
+import { counted, formatShortList } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
-import { runOf } from '../pages/run-view.ts';
+import { getRunProgress } from '../pages/run-view.ts';
 import { cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
+import { blank, hanging, type Line, toLine } from '../text/lines.ts';
 import { resultLines, type Summary } from '../text/summary.ts';
 import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 
 /** Returns the config folder if its files may still name the versions from before the run, or null. */
 export function outdatedFolder(screen: Screen): string | null {
-  const state = runOf(screen.upgrade.run.getState())?.state;
+  const state = getRunProgress(screen.upgrade.run.getState())?.state;
   const { folder } = screen.sources.drift.getState();
   if (!state || !isComplete(state) || folder.kind !== 'read') return null;
   return state.plan.step !== null || upgradeIn(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
@@ -25,7 +25,7 @@ export function outdatedFolder(screen: Screen): string | null {
 
 function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['next'] {
   const folder = outdatedFolder(screen);
-  const isOnPath = isComplete(state) && nextOf(state) !== null;
+  const isOnPath = isComplete(state) && describeNextUpgradeStep(state) !== null;
   const isKubernetes = upgradeIn(state.plan.task) !== null;
   const isUnfinished = !isComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
   const canPlan = findDismissBlocker(screen) === null;
@@ -48,7 +48,7 @@ function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['nex
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
 }
 
-function factsOf(ended: RunReport, path: string): Summary['facts'] {
+function listReportFacts(ended: RunReport, path: string): Summary['facts'] {
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
@@ -56,7 +56,8 @@ function factsOf(ended: RunReport, path: string): Summary['facts'] {
     ['overridden', overrides.length > 0 && counted(overrides.length, 'blocker')],
     [
       'installer',
-      stale.length > 0 && `still the old image in the configuration of ${someOf(stale, 3)}; the report has the patch`,
+      stale.length > 0 &&
+        `still the old image in the configuration of ${formatShortList(stale, 3)}; the report has the patch`,
     ],
     ['snapshot', snapshot?.path],
     ['report', path],
@@ -65,14 +66,14 @@ function factsOf(ended: RunReport, path: string): Summary['facts'] {
 }
 
 /** Returns the errors that talosctl reported for the node at which the run ended, if that node failed. */
-function errorsOf({ state, step }: RunProgress): readonly string[] {
+function listFailedNodeErrors({ state, step }: RunProgress): readonly string[] {
   const hasFailed = state.nodes[state.at]?.state === 'failed' && step?.ticket === state.step?.ticket;
   return hasFailed ? (step?.told.problems.map(({ message }) => message) ?? []) : [];
 }
 
 const unmarked = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
 
-const cellsOf = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(unmarked);
+const parseTableCells = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(unmarked);
 
 /** Renders a heading, a list item or a paragraph. */
 function proseLines(line: string, columns: number): readonly Line[] {
@@ -90,11 +91,11 @@ function reportLines(report: string, columns: number): readonly Line[] {
     .replace(/^# .*\n\n/, '')
     .replace(/^(##+ .*\n)\n(?!#)/gm, '$1')
     .split('\n');
-  const table = lines.filter((line) => line.startsWith('| ')).map(cellsOf);
+  const table = lines.filter((line) => line.startsWith('| ')).map(parseTableCells);
   const placed = placeColumns(table[0]?.map(() => ({})) ?? [], table, columns - 2);
-  const rowOf = (line: string, next = ''): Line =>
-    lineOf(
-      ` ${placed.map((column) => cellText(cellsOf(line), column)).join(' '.repeat(columnGap))}`,
+  const tableRowLine = (line: string, next = ''): Line =>
+    toLine(
+      ` ${placed.map((column) => cellText(parseTableCells(line), column)).join(' '.repeat(columnGap))}`,
       next.startsWith('| ---') ? 'dim' : 'plain',
     );
   return lines
@@ -103,7 +104,7 @@ function reportLines(report: string, columns: number): readonly Line[] {
       if (line.startsWith('```') || line.startsWith('| ---')) return [];
       if (line === '') return [blank];
       if (isCode) return hanging(`   ${/^ */.exec(line)?.[0]}`, line.trimStart(), columns);
-      return line.startsWith('| ') ? [rowOf(line, lines[index + 1])] : proseLines(line, columns);
+      return line.startsWith('| ') ? [tableRowLine(line, lines[index + 1])] : proseLines(line, columns);
     })
     .map(quieted);
 }
@@ -130,11 +131,11 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),
     facts: [
-      ...errorsOf(run).map((text) => ['error', text] as const),
-      ...(ended ? factsOf(ended, journal.replace(/jsonl$/, 'md')) : []),
+      ...listFailedNodeErrors(run).map((text) => ['error', text] as const),
+      ...(ended ? listReportFacts(ended, journal.replace(/jsonl$/, 'md')) : []),
       ...waysBack.map((text) => ['to undo', text] as const),
     ],
     next: nextSteps(screen, run),
   };
-  return [...resultLines(summary, columns), ...(report === null ? [lineOf(' … writing the report', 'dim')] : [])];
+  return [...resultLines(summary, columns), ...(report === null ? [toLine(' … writing the report', 'dim')] : [])];
 }

@@ -1,7 +1,7 @@
-import { choicesOf } from '../../domain/run/choices.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { fieldByKind } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
-import { choiceQuestion, isTyped, runOf } from '../pages/run-view.ts';
+import { choiceQuestion, getRunProgress, isTyped } from '../pages/run-view.ts';
 import { saveField } from '../pages/save-field.ts';
 import { changeRun, choose, getNodeConfirmPrompt, openNodeConfirmIfReady } from './commands.ts';
 
@@ -17,8 +17,8 @@ const nodeField = confirmField('run', {
 /** The field's `kind` is the choice being confirmed. */
 const choiceField = confirmField('run', {
   ask(screen, { kind }) {
-    const state = runOf(screen.upgrade.run.getState())?.state;
-    return state && isTyped(kind) && choicesOf(state).includes(kind) ? choiceQuestion(kind, state) : null;
+    const state = getRunProgress(screen.upgrade.run.getState())?.state;
+    return state && isTyped(kind) && listAvailableChoices(state).includes(kind) ? choiceQuestion(kind, state) : null;
   },
   confirmed: (screen, { kind }) => isTyped(kind) && choose(screen, kind),
   // The node still needs its confirmation.
@@ -28,5 +28,5 @@ const choiceField = confirmField('run', {
 export const runField = fieldByKind({ confirm: nodeField }, choiceField);
 
 export const saveReportField = saveField('report', 'the report', ({ upgrade }) =>
-  (runOf(upgrade.run.getState())?.report ?? '').split('\n'),
+  (getRunProgress(upgrade.run.getState())?.report ?? '').split('\n'),
 );

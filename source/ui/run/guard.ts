@@ -1,11 +1,11 @@
-import { choicesOf } from '../../domain/run/choices.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { actionSilencePage } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { isWizardPage } from '../core/page-names.ts';
 import { initialPageView, type PageField, type RunPageView } from '../core/page-states.ts';
 import type { RunSource } from '../core/screen.ts';
-import { focusOf, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
 import { isRunThere, isTyped, pageOfRun } from '../pages/run-view.ts';
 import { type AskingPage, createSilence } from '../pages/silence.ts';
 
@@ -29,15 +29,15 @@ export interface Guard {
   drops(): boolean;
 }
 
-function questionOf(state: ViewState, view: RunView): number | null {
-  if (focusOf(state) !== 'run' || view.kind !== 'ours') return null;
+function getVisiblePromptTicket(state: ViewState, view: RunView): number | null {
+  if (getFocus(state) !== 'run' || view.kind !== 'ours') return null;
   const { phase, asked, ticket } = view.run.state;
   return phase === 'confirming' && asked !== null ? ticket : null;
 }
 
 function isAbout({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return isTyped(kind) ? choicesOf(view.run.state).includes(kind) : ticket === question;
+  return isTyped(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
 }
 
 /** Returns true if the wizard is open and the user is neither typing nor reading a sheet there. */
@@ -48,16 +48,16 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
 
 /** Adapts the run page to the interface that `createSilence` needs. */
 function runSilencePage(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): AskingPage {
-  const pageOf = (): RunPageView => view.getState().upgrade.run;
+  const getRunView = (): RunPageView => view.getState().upgrade.run;
 
   return {
-    question: () => questionOf(view.getState(), run.getState()),
-    asked: () => ({ question: pageOf().question, isHeld: pageOf().isHeld }),
+    question: () => getVisiblePromptTicket(view.getState(), run.getState()),
+    asked: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
     isTypedForNothing: (question) => {
       const field = view.getState().pageViews.run?.field ?? null;
       return field !== null && !isAbout(field, run.getState(), question);
     },
-    isHere: () => ['run', 'report'].includes(focusOf(view.getState())),
+    isHere: () => ['run', 'report'].includes(getFocus(view.getState())),
     change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
     dropField: () =>
       view.setState(({ pageViews }) => ({

@@ -1,6 +1,6 @@
 import { coarseDuration, describeLastSeen, durationText, usualTime } from '../../domain/duration.ts';
 import { actions, staysAway } from '../../domain/run/kinds.ts';
-import { nodeSteps, type StepRow, workOf } from '../../domain/run/node-steps.ts';
+import { getStepDurationKind, nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
 import { taskAt, upgradeIn } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode } from '../../domain/run/types.ts';
 import { describeRunNode } from '../../domain/run/words.ts';
@@ -8,7 +8,7 @@ import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
 import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { hanging, type Line, lineOf, span, type Tone } from '../text/lines.ts';
+import { hanging, type Line, span, type Tone, toLine } from '../text/lines.ts';
 import { type ProgressPhase, progressLines } from '../text/progress.ts';
 
 export interface NodeLinesInput {
@@ -40,16 +40,21 @@ const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
 const usualImageMs = 90_000;
 
 /** Drops talosctl's own text, which is in its log. The typical durations are those of a node that reboots. */
-function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
+function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
   // Without a reboot, the verification is the only step to wait for.
-  if (row.name === 'verify' && row.state === 'waiting' && state.phase === 'working' && workOf(state) !== 'reboot') {
+  if (
+    row.name === 'verify' &&
+    row.state === 'waiting' &&
+    state.phase === 'working' &&
+    getStepDurationKind(state) !== 'reboot'
+  ) {
     const startedAt = turns[state.at]?.startedAt ?? null;
     return {
       ...row,
       words: null,
       state: 'running',
       startedAt,
-      usualMs: workOf(state) === 'image' ? usualImageMs : null,
+      usualMs: getStepDurationKind(state) === 'image' ? usualImageMs : null,
     };
   }
   const isForGood = row.name === 'down' && staysAway(taskAt(state.plan, state.at));
@@ -57,7 +62,7 @@ function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
   return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
 }
 
-const tookOf = ({ startedAt, endedAt }: TurnTimes): number | null =>
+const getTurnDurationMs = ({ startedAt, endedAt }: TurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
@@ -65,13 +70,17 @@ function describeWaitTime({ state, sightings, turns }: RunProgress, now: number)
   const observation = state.nodes[state.at]?.seen ?? null;
   const isAway = observation !== null && !observation.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
-  const done = turns.filter((_, index) => state.nodes[index]?.state === 'done').flatMap((one) => tookOf(one) ?? []);
+  const done = turns
+    .filter((_, index) => state.nodes[index]?.state === 'done')
+    .flatMap((one) => getTurnDurationMs(one) ?? []);
   return [
     ...(isAway && sightings ? [describeLastSeen(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The preceding text, or the progress bar of a new image, already shows the typical duration.
-    ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
+    ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || getStepDurationKind(state) === 'image')
       ? []
-      : [`${done.length === 0 && workOf(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, workOf(state))}`]),
+      : [
+          `${done.length === 0 && getStepDurationKind(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, getStepDurationKind(state))}`,
+        ]),
   ].join(' · ');
 }
 
@@ -83,7 +92,7 @@ export function workLines({ run, now, columns }: NodeLinesInput, room: number): 
   const { state, step, sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
   const rows = nodeSteps({ state, step, sightings });
-  const phases = rows.map((row) => phaseOf(row, run));
+  const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   // This is what the verdict is still waiting for. Nothing else on the page shows it.
@@ -134,7 +143,7 @@ function timeText(own: NodeState, times: TurnTimes | undefined, now: number): st
 }
 
 /** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
-function versionsOf({ fromVersion, toVersion }: RunNode, own: NodeState): string {
+function formatVersionChange({ fromVersion, toVersion }: RunNode, own: NodeState): string {
   if (fromVersion === toVersion) {
     // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
     const running = own.seen?.version ?? fromVersion;
@@ -165,7 +174,7 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
       node.name === node.address || room < minWidthForAddress ? '' : node.address,
       // These are Talos versions, so a Kubernetes upgrade does not show them.
-      upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
+      upgradeIn(state.plan.task) === null ? formatVersionChange(node, own) : '',
       padEnd(timeText(own, turns[index], now), minTimeWidth),
       describeRunNode(state, index, true),
     ];
@@ -199,7 +208,7 @@ export function windowOfNodes(rows: readonly Line[], at: number, room: number): 
   const below = rows.length - from - room;
   // A count replaces the first or last row, so that row counts as hidden too.
   const hiddenCountLines = (hidden: number, where: string): readonly Line[] =>
-    hidden === 0 ? [] : [lineOf(`   … ${hidden + 1} more ${where}`, 'dim')];
+    hidden === 0 ? [] : [toLine(`   … ${hidden + 1} more ${where}`, 'dim')];
   const [first, last] = [hiddenCountLines(from, 'above'), hiddenCountLines(below, 'below')];
   return [...first, ...rows.slice(from + first.length, from + room - last.length), ...last];
 }

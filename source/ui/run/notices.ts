@@ -2,16 +2,16 @@ import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, roleOfNode } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { actions, nounFor, staysAway, stepName, taskTitle, unitOf } from '../../domain/run/kinds.ts';
-import { leftRunningOf } from '../../domain/run/left-running.ts';
-import { isComplete, isInFinalCheck, taskAt, turnOf } from '../../domain/run/turn.ts';
+import { actions, getRunUnit, nounFor, staysAway, stepName, taskTitle } from '../../domain/run/kinds.ts';
+import { describeRunLeftovers } from '../../domain/run/left-running.ts';
+import { getCurrentStep, isComplete, isInFinalCheck, taskAt } from '../../domain/run/turn.ts';
 import type { Phase, RunState } from '../../domain/run/types.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
-import { nodeAtTurn, runOf } from '../pages/run-view.ts';
+import { getRunProgress, nodeAtTurn } from '../pages/run-view.ts';
 
 const phaseLabels: Readonly<Record<Phase, string>> = {
   preparing: 'preparing',
@@ -26,18 +26,18 @@ const phaseLabels: Readonly<Record<Phase, string>> = {
 
 /** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
 export function describeRunForHeader(view: RunView): string | null {
-  const run = runOf(view);
+  const run = getRunProgress(view);
   if (!run) return view.kind === 'theirs' ? 'another talos-tui has a run' : null;
   const { state } = run;
   const noun = nounFor(state.plan.task.kind, state.plan);
   if (state.phase === 'ended') {
     if (state.finalProblems?.length) return `${noun} ended with problems`;
     const isCutShort = state.outcome === 'complete' && !isComplete(state);
-    return `${noun} ended: ${isCutShort ? `${unitOf(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
+    return `${noun} ended: ${isCutShort ? `${getRunUnit(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = nodeAtTurn(view)?.name ?? '';
-  const isUnfinished = state.phase === 'failed' && turnOf(state)?.own.condition === 'on its way';
+  const isUnfinished = state.phase === 'failed' && getCurrentStep(state)?.own.condition === 'on its way';
   const status = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${status}`;
 }
@@ -103,7 +103,7 @@ function notDone(state: RunState): readonly string[] {
     const isAtWork = own?.state === 'working' && state.phase !== 'ended';
     return own && own.state !== 'done' && !isAtWork ? [{ name: node.name, own, index }] : [];
   });
-  const isInSteps = unitOf(plan.nodes) === 'step';
+  const isInSteps = getRunUnit(plan.nodes) === 'step';
   const untouched = open
     .filter(({ own }) => own.starts === 0)
     .map(({ name, index }) => (isInSteps ? `${stepName(taskAt(plan, index), plan)} of ${name}` : name));
@@ -115,7 +115,7 @@ function notDone(state: RunState): readonly string[] {
 }
 
 function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly string[] {
-  const left = leftRunningOf(state);
+  const left = describeRunLeftovers(state);
   const reasons = state.reasons.filter((reason) => !left.includes(reason));
   return [
     `${taskTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
@@ -127,7 +127,7 @@ function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly st
 }
 
 function ofUnfinished({ state }: RunProgress): readonly string[] {
-  const left = leftRunningOf(state);
+  const left = describeRunLeftovers(state);
   return [
     ...(left.length === 0 ? ['No node is in progress, and none goes down on its own.'] : left),
     ...notDone(state),

@@ -1,28 +1,28 @@
 import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { choicesOf } from '../../domain/run/choices.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
-import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
+import { awaitedNow, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Phase } from '../../domain/run/types.ts';
 import {
-  conditionOf,
   describeDrainDelay,
   describeRunChoice,
   describeRunPhase,
+  describeStepCondition,
   getRunConfirmationText,
   lateEvictions,
 } from '../../domain/run/words.ts';
 import { summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
-import { someOf } from '../../domain/words.ts';
+import { formatShortList } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceKeys, choiceName } from '../pages/run-view.ts';
 import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, paragraphs, type Span, span, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, paragraphs, type Span, span, statusGlyphs, toLine } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { findRunControlBlocker } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -42,7 +42,7 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
-  const choices = choicesOf(state).map((choice) => {
+  const choices = listAvailableChoices(state).map((choice) => {
     const { label, does } = describeRunChoice(choice, state, told);
     return { key: userKey(choiceName(choice), choiceKeys[choice]), does: `${label}: ${does}` };
   });
@@ -71,7 +71,7 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
   });
   const pulling = begun.filter(({ state }) => state === 'pulling').map(({ name }) => name);
   const failed = begun.flatMap((one) => (one.state === 'failed' ? `${one.name}: pull failed: ${one.message}` : []));
-  const busy = pulling.length === 0 ? [] : [`pulling the image on ${someOf(pulling, 3)}`];
+  const busy = pulling.length === 0 ? [] : [`pulling the image on ${formatShortList(pulling, 3)}`];
   return [
     ...items(busy, columns, statusGlyphs.reading, 'reading'),
     ...items(failed, columns, statusGlyphs.blocked, 'blocked'),
@@ -115,7 +115,7 @@ function confirming(input: BodyInput): readonly Line[] {
   ];
   const parts = [
     effects,
-    [lineOf(` Will run on ${name}:`, 'dim'), ...exactCommandLines(screen.upgrade.shown(asked.command), columns)],
+    [toLine(` Will run on ${name}:`, 'dim'), ...exactCommandLines(screen.upgrade.shown(asked.command), columns)],
     [...checkLines(checks, columns), ...(isFirst ? snapshotLines(input) : [])],
     hanging(' ', prompt.why, columns, 'dim'),
   ];
@@ -123,7 +123,7 @@ function confirming(input: BodyInput): readonly Line[] {
 }
 
 /** Each error includes its remedy, if one is known. */
-const problemsOf = (step: FollowedStep | null): readonly string[] =>
+const listTalosctlErrors = (step: FollowedStep | null): readonly string[] =>
   (step?.told.problems ?? []).map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
 
 function working(input: BodyInput): readonly Line[] {
@@ -136,11 +136,11 @@ function working(input: BodyInput): readonly Line[] {
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
   return [
     ...(run.activity === null ? [] : activityLines(input)),
-    ...items(problemsOf(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
-    ...(pods.length === 0 ? [] : [lineOf(' The drain waits for:', 'bold')]),
+    ...items(listTalosctlErrors(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
+    ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...items(pods, columns, '▲', 'warning'),
     ...items(options, columns, '→', 'plain'),
-    ...items(turnOf(state)?.own.seen?.lacks ?? [], columns, '· waiting:', 'plain'),
+    ...items(getCurrentStep(state)?.own.seen?.lacks ?? [], columns, '· waiting:', 'plain'),
     ...items(state.pauseWanted ?? [], columns, '▲ pauses after this node:', 'warning'),
   ];
 }
@@ -148,11 +148,11 @@ function working(input: BodyInput): readonly Line[] {
 function failed(input: BodyInput): readonly Line[] {
   const { run, columns } = input;
   const { state, step } = run;
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (!turn) return [];
   const ended = step?.ticket === state.step?.ticket ? step : null;
   const isReportedDone = ended?.told.isPostCheckPassed === true;
-  const { heading, explanation } = conditionOf(state, state.at, isReportedDone);
+  const { heading, explanation } = describeStepCondition(state, state.at, isReportedDone);
   const choices = choiceLines(input);
   return [
     ...hanging(' ✖ ', heading, columns, 'blocked'),
@@ -160,8 +160,8 @@ function failed(input: BodyInput): readonly Line[] {
     // The run's own reasons come first, because talosctl's errors may only be a consequence.
     ...items(state.reasons, columns, '✖', 'blocked'),
     ...items(turn.own.reasons, columns, '·', 'plain'),
-    ...items(problemsOf(ended), columns, '·', 'plain'),
-    ...(choices.length === 0 ? [] : [blank, lineOf(' What you can do:', 'bold'), ...choices]),
+    ...items(listTalosctlErrors(ended), columns, '·', 'plain'),
+    ...(choices.length === 0 ? [] : [blank, toLine(' What you can do:', 'bold'), ...choices]),
   ];
 }
 
@@ -194,7 +194,7 @@ function finalCheck(input: BodyInput): readonly Line[] {
 function between(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   if (isInFinalCheck(run.state)) return finalCheck(input);
-  const canOverride = findRunControlBlocker(screen) === null && choicesOf(run.state).includes('override');
+  const canOverride = findRunControlBlocker(screen) === null && listAvailableChoices(run.state).includes('override');
   const override = `${userKey(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
   const awaited = awaitedNow(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.
@@ -204,9 +204,9 @@ function between(input: BodyInput): readonly Line[] {
       : activityLines(input);
   return [
     ...summary,
-    ...items(remediesOf(awaited), columns, '→', 'plain'),
+    ...items(listDistinctRemedies(awaited), columns, '→', 'plain'),
     ...(canOverride ? hanging(' ', override, columns, 'dim') : []),
-    lineOf(` ${userKey('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
+    toLine(` ${userKey('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
   ];
 }
 

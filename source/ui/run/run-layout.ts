@@ -1,10 +1,10 @@
 import { coarseDuration } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { choicesOf } from '../../domain/run/choices.ts';
-import { taskHeading, unitOf } from '../../domain/run/kinds.ts';
-import { leftRunningOf } from '../../domain/run/left-running.ts';
+import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { getRunUnit, taskHeading } from '../../domain/run/kinds.ts';
+import { describeRunLeftovers } from '../../domain/run/left-running.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
-import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Action, Phase, RunState } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -14,8 +14,8 @@ import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmHint } from '../pages/confirm-field.ts';
-import { isTyped, pageOfRun, runOf, shownRunLog } from '../pages/run-view.ts';
-import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
+import { getRunProgress, isTyped, pageOfRun, shownRunLog } from '../pages/run-view.ts';
+import { blank, hanging, type Line, toLine } from '../text/lines.ts';
 import { stepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeRows, windowOfNodes, workLines } from './node-lines.ts';
 import { type BodyInput, hasRoomForGaps, items, phaseLines } from './phase-lines.ts';
@@ -30,18 +30,18 @@ const befores: Partial<Readonly<Record<Action, (name: string) => string>>> = {
   keep: (name) => `the trial on ${name}`,
 };
 
-const beforeOf = (name: string, action: Action): string =>
+const formatConfirmTitle = (name: string, action: Action): string =>
   (befores[action] ?? (() => `before ${name} goes down`))(name);
 
 const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunState) => string>> = {
   preparing: () => 'before the first node',
-  checking: (name, action) => `checking ${beforeOf(name, action)}`,
-  confirming: beforeOf,
+  checking: (name, action) => `checking ${formatConfirmTitle(name, action)}`,
+  confirming: formatConfirmTitle,
   working: (name) => `${name} in progress`,
   between: (name, _, state) => (isInFinalCheck(state) ? 'final check' : `before ${name}`),
   paused: () => 'paused',
   failed(name, _, state) {
-    const own = turnOf(state)?.own;
+    const own = getCurrentStep(state)?.own;
     if (own?.starts === 0) return `${name} was not started`;
     return `${name} ${own?.condition === 'on its way' ? 'is not finished' : 'has failed'}`;
   },
@@ -50,7 +50,7 @@ const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunSt
 
 function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
   if (screen.view.getState().upgrade.run.isNewsRead || run.meanwhile.length === 0) return [];
-  return [lineOf(' While you were away:', 'bold'), ...items(run.meanwhile, columns, '·', 'plain'), blank];
+  return [toLine(' While you were away:', 'bold'), ...items(run.meanwhile, columns, '·', 'plain'), blank];
 }
 
 /** The countdown shows in every phase, because a configuration on trial reverts by itself. */
@@ -66,7 +66,7 @@ const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
 function runBody(input: BodyInput): Body {
   const { screen, run, columns } = input;
   const { state, trouble } = run;
-  const name = turnOf(state)?.node.name ?? '';
+  const name = getCurrentStep(state)?.node.name ?? '';
   return {
     title: isReportOpen(screen, run) ? 'report' : titles[state.phase](name, state.action, state),
     lines: [
@@ -83,7 +83,7 @@ function runBody(input: BodyInput): Body {
 function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, columns: number): Body {
   switch (view.kind) {
     case 'looking':
-      return { title: 'no run yet', lines: [lineOf(' … looking for an unfinished run', 'dim')] };
+      return { title: 'no run yet', lines: [toLine(' … looking for an unfinished run', 'dim')] };
     case 'none':
       return {
         title: 'no run',
@@ -101,21 +101,21 @@ function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, colum
 }
 
 /** Returns the text that replaces the page while the user confirms a choice, or null at other times. */
-function choiceLinesOf(screen: Screen, columns: number): Body | null {
+function buildChoiceConfirmBody(screen: Screen, columns: number): Body | null {
   const { field } = pageView(screen, 'run');
-  const run = runOf(screen.upgrade.run.getState());
+  const run = getRunProgress(screen.upgrade.run.getState());
   if (!field || !isTyped(field.kind) || !run) return null;
   const { state, step } = run;
   const reported = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const { label, does } = describeRunChoice(field.kind, state, reported);
   // The description of the choice already has some of these sentences.
-  const left = leftRunningOf(state).filter((text) => !does.includes(text));
+  const left = describeRunLeftovers(state).filter((text) => !does.includes(text));
   return {
     title: label,
     lines: [
       ...hanging(' ', does, columns, 'warning'),
       ...left.flatMap((text) => hanging(' · ', `now: ${text}`, columns)),
-      lineOf(' Escape cancels.', 'dim'),
+      toLine(' Escape cancels.', 'dim'),
     ],
   };
 }
@@ -141,24 +141,24 @@ function headParts({ state, startedAt }: RunProgress, now: number): readonly str
   const place =
     phase === 'ended' || plan.nodes.length === 1
       ? []
-      : [`${unitOf(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
+      : [`${getRunUnit(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
   const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${coarseDuration(now - startedAt)}`;
   return [taskHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`];
 }
 
-function questionOf(screen: Screen, run: RunProgress): Line | null {
+function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   const prompt = getRunConfirmationText(run.state);
   const { question, isHeld } = screen.view.getState().upgrade.run;
   const { field } = pageView(screen, 'run');
   if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
-  if (question === null || isHeld) return lineOf(' … preparing the question', 'dim');
+  if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // The open field confirms a choice, which has its own text.
   if (field && isTyped(field.kind)) return null;
-  const choices = choicesOf(run.state);
+  const choices = listAvailableChoices(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
   const instead = `${other ? `${other}, ` : ''}pause or abort`;
-  return lineOf(` ▸ ${confirmHint(prompt, field !== null, instead)}`, 'bold');
+  return toLine(` ▸ ${confirmHint(prompt, field !== null, instead)}`, 'bold');
 }
 
 /** A log needs a title and two lines. */
@@ -198,7 +198,7 @@ function nodesWithWork(screen: Screen, input: NodeLinesInput, rows: number, belo
 export function runLayout(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
   const rows = pageRows - Math.min(1, stepsLine(screen, columns).length);
   const view = screen.upgrade.run.getState();
-  const run = runOf(view);
+  const run = getRunProgress(view);
   const page = screen.view.getState().upgrade.run;
   const scrolled = pageView(screen, pageOfRun(view)).top;
   if (!run || view.kind === 'looking' || view.kind === 'none' || view.kind === 'broken') {
@@ -206,8 +206,8 @@ export function runLayout(screen: Screen, columns: number, pageRows: number, now
     return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, question: null };
   }
   const input = { run, now, columns };
-  const question = questionOf(screen, run);
-  const sheet = choiceLinesOf(screen, columns);
+  const question = confirmPromptLine(screen, run);
+  const sheet = buildChoiceConfirmBody(screen, columns);
   const body = sheet ?? runBody({ screen, ...input });
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), Number(question !== null)];
@@ -218,7 +218,7 @@ export function runLayout(screen: Screen, columns: number, pageRows: number, now
   const gap = hasRoomForGaps(screen) ? [blank] : [];
   const above = [
     ...gap,
-    lineOf(` ${fitParts(headParts(run, now), columns - 2)}`, 'bold'),
+    toLine(` ${fitParts(headParts(run, now), columns - 2)}`, 'bold'),
     ...theirs,
     ...nodesWithWork(screen, input, rows - 2 * gap.length, below),
     ...gap,

@@ -13,7 +13,7 @@ import type { Screen } from '../core/screen.ts';
 import { useCluster, useLog, useReader, useView } from '../core/stores.tsx';
 import { createDrawer, LogRow } from '../logs/log-row.tsx';
 import { logFormat } from '../logs/window.ts';
-import { minWidthForBothLogs, nodeAtTurn, runOf, shownRunLog } from '../pages/run-view.ts';
+import { getRunProgress, minWidthForBothLogs, nodeAtTurn, shownRunLog } from '../pages/run-view.ts';
 import { stepsLine } from '../upgrade/target-page.ts';
 import { quitLines } from './quit.ts';
 import { runLayout } from './run-layout.ts';
@@ -100,14 +100,14 @@ interface RunPageProps {
 }
 
 /** Returns e.g. "before intel goes down · lines 1–7 of 12". */
-function titleOf(title: string, from: number, shown: number, all: number): string {
+function withLineRange(title: string, from: number, shown: number, all: number): string {
   return shown >= all ? title : `${title} · lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
 }
 
 /** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */
 export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
-  const run = runOf(view);
+  const run = getRunProgress(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
   const shownLog = useView((state) => shownRunLog(state.upgrade.run, view));
   const steps = stepsLine(screen, columns);
@@ -125,7 +125,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
       {steps.length === 0 ? null : <LineText line={steps} />}
       <Lines lines={above} />
       {body.lines.length === 0 ? null : (
-        <Rule title={titleOf(body.title, top, bodyRows, body.lines.length)} columns={columns} />
+        <Rule title={withLineRange(body.title, top, bodyRows, body.lines.length)} columns={columns} />
       )}
       <Box flexDirection="column" height={bodyRows} flexShrink={0} overflow="hidden">
         <Lines lines={body.lines.slice(top, top + bodyRows)} />

@@ -8,9 +8,9 @@ import { textAt, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { Binding, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
-import { type Focus, focusOf } from '../core/view-state.ts';
+import { type Focus, getFocus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
-import { type OpenField, openFieldOf } from '../keys/handle-key.ts';
+import { getActiveField, type OpenField } from '../keys/handle-key.ts';
 import { bindings } from '../keys/keymap.ts';
 import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
@@ -36,14 +36,14 @@ export interface FooterKeyStatus {
   readonly footer?: string | null | undefined;
 }
 
-function rankOf({ name = '', keys }: Binding, isUrgent: boolean): number {
+function getItemRank({ name = '', keys }: Binding, isUrgent: boolean): number {
   const at = first.findIndex((wanted) => wanted.includes(name) || keys.some((key) => wanted.includes(key)));
   if (at >= 0) return at;
   return first.length + (isUrgent ? 0 : 1);
 }
 
 /** If two keys have the same label, only the first is listed. */
-function itemsOf(
+function listFooterItems(
   focus: Focus,
   getStatus: (binding: Binding) => FooterKeyStatus,
   all: readonly Binding[],
@@ -57,7 +57,7 @@ function itemsOf(
     if (!canAct || now === null || usedLabels.has(now)) return [];
     usedLabels.add(footer ?? now).add(now);
     const [key = ''] = keys;
-    return { label: keyLabel(key), word: now, key, rank: rankOf(binding, isUrgent), isUrgent };
+    return { label: keyLabel(key), word: now, key, rank: getItemRank(binding, isUrgent), isUrgent };
   });
   return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
 }
@@ -69,7 +69,7 @@ export function footerLine(
   getStatus: (binding: Binding) => FooterKeyStatus,
   all: readonly Binding[] = bindings,
 ): Line {
-  const items = itemsOf(focus, getStatus, all);
+  const items = listFooterItems(focus, getStatus, all);
   const byRank = items.toSorted((a, b) => a.rank - b.rank);
   const fitting = new Set<Item>();
   let room = columns - 1;
@@ -95,7 +95,7 @@ export interface FooterProps {
 }
 
 /** Returns the text shown after a field, which is either its error or a usage hint. */
-function noteOf({ hint, state, problem }: OpenField): { readonly text: string; readonly isProblem: boolean } {
+function getFieldNote({ hint, state, problem }: OpenField): { readonly text: string; readonly isProblem: boolean } {
   if (problem !== null) return { text: `✖ ${problem}`, isProblem: true };
   return { text: state.text === '' ? hint : '', isProblem: false };
 }
@@ -109,7 +109,7 @@ function FieldLine({
   colours,
 }: Omit<FooterProps, 'screen'> & { readonly field: OpenField }): ReactElement {
   const label = clip(field.label, columns - minFieldWidths.besideLabel);
-  const note = noteOf(field);
+  const note = getFieldNote(field);
   const room = columns - displayWidth(label) - 3;
   // This leaves space for the cursor after the text, and for a blank after the cursor.
   const needed = Math.min(minFieldWidths.besideNote, displayWidth(field.state.text) + 3);
@@ -161,9 +161,9 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   useSurvey(screen);
   useRun(screen.upgrade.run);
   usePageSources(screen.sources);
-  const focus = useView(focusOf);
+  const focus = useView(getFocus);
   const filter = useView((view) => view.filter);
-  const open = openFieldOf(screen);
+  const open = getActiveField(screen);
   if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
   if (note !== null) return <Text wrap="truncate">{` ${clip(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';

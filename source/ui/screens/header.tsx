@@ -25,7 +25,7 @@ import type { Tone } from '../text/lines.ts';
 
 const yellow: readonly PlacedPart['kind'][] = ['lateness', 'certificate', 'read-only', 'role', 'other health'];
 
-function toneOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
+function getPartTone({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
   if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
   if (kind === 'production') return 'blocked';
   if (kind === 'name' || kind === 'practice') return 'bold';
@@ -62,7 +62,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
     ...(isActionOpen || action === null ? [] : [actionPart(action)]),
   ];
   const placed = placeHeader(parts, columns - (content.isAsking ? spinnerWidth : 0));
-  const getPartStyle = (one: PlacedPart) => stylesByTone[toneOf(one, content, planned !== null)];
+  const getPartStyle = (one: PlacedPart) => stylesByTone[getPartTone(one, content, planned !== null)];
   const sides = {
     left: placed.filter(({ side }) => side === 'left'),
     right: placed.filter(({ side }) => side === 'right'),

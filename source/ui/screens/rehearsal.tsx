@@ -22,10 +22,10 @@ interface FaultsProps {
 export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);
-  const address = useView((view) => view.faultsOf);
+  const address = useView((view) => view.faultsNodeAddress);
   const node = useCluster((state) => state.nodes.byId[address]);
   const width = Math.max(0, ...faults.map(({ name }) => displayWidth(name)));
-  const rowOf = ({ name, description, active }: FaultLine): Line => [
+  const faultLine = ({ name, description, active }: FaultLine): Line => [
     span(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
     span(clip(`  ${description}`, columns - width - 8), 'dim'),
   ];
@@ -38,7 +38,7 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   ];
   const content = {
     head: [head],
-    rows: faults.map(rowOf),
+    rows: faults.map(faultLine),
     cursor,
     title: faults[cursor]?.name ?? '',
     details: [start, rest],

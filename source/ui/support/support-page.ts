@@ -15,7 +15,7 @@ import { type ChoiceRow, changeChoice, choiceLines, findChoiceBlocker, submitCho
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, span, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
 
 const maxNameWidth = 30;
 
@@ -33,13 +33,13 @@ function openSupport(screen: Screen): void {
 }
 
 /** Returns empty settings if the page was never opened. */
-const wantedOf = ({ view }: Screen): SupportWanted =>
+const getSupportSettings = ({ view }: Screen): SupportWanted =>
   view.getState().support ?? { addresses: [], folder: '', encrypts: true, at: 0 };
 
 const change = ({ view }: Screen, support: SupportWanted): void => view.setState({ support });
 
-function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
-  const wanted = wantedOf(screen);
+function listSettingRows(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
+  const wanted = getSupportSettings(screen);
   const { folder, encrypts } = wanted;
   const { support } = screen.sources.files;
   const blocker = support.getState().isRunning ? 'still collecting' : null;
@@ -74,16 +74,16 @@ function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
 /** The key is the name of a setting or the address of a node. */
 function rowAtCursor(screen: Screen): string {
   const { cursor } = pageView(screen, 'support');
-  const keys = [...settingsOf(screen).map(({ key }) => key), ...wantedOf(screen).addresses];
+  const keys = [...listSettingRows(screen).map(({ key }) => key), ...getSupportSettings(screen).addresses];
   return keys.find((key) => key === cursor) ?? 'folder';
 }
 
 const settingAtCursor = (screen: Screen): ChoiceRow<SupportWanted> | undefined =>
-  settingsOf(screen).find(({ key }) => key === rowAtCursor(screen));
+  listSettingRows(screen).find(({ key }) => key === rowAtCursor(screen));
 
 /** The timestamp is renewed so that each collection gets new file names. */
 function start(screen: Screen): void {
-  const wanted = { ...wantedOf(screen), at: screen.now() };
+  const wanted = { ...getSupportSettings(screen), at: screen.now() };
   change(screen, wanted);
   screen.sources.files.support.start(wanted);
 }
@@ -113,22 +113,22 @@ function describeNodeStatus(part: SupportPart | undefined): readonly [string, st
     : [statusGlyphs.warning, `${summary}; incomplete`, 'warning'];
 }
 
-function partOf(screen: Screen, address: string): SupportPart | undefined {
+function findNodeProgress(screen: Screen, address: string): SupportPart | undefined {
   return screen.sources.files.support.getState().parts.find((part) => part.address === address);
 }
 
-function planOf(screen: Screen, address: string): SupportPlan | undefined {
-  return screen.sources.files.support.plan(wantedOf(screen)).find((one) => one.address === address);
+function findNodePlan(screen: Screen, address: string): SupportPlan | undefined {
+  return screen.sources.files.support.plan(getSupportSettings(screen)).find((one) => one.address === address);
 }
 
 /** Lists the settings and then one line per node, with all values aligned in one column. */
-function rowsOf(screen: Screen): readonly Line[] {
-  const settings = settingsOf(screen);
-  const nodes = wantedOf(screen).addresses.map((address) => ({ name: screen.nodeName(address), address }));
+function settingAndNodeLines(screen: Screen): readonly Line[] {
+  const settings = listSettingRows(screen);
+  const nodes = getSupportSettings(screen).addresses.map((address) => ({ name: screen.nodeName(address), address }));
   const names = fitNames(nodes, maxNameWidth);
   const width = Math.max(...[...settings.map(({ label }) => label), ...names].map(displayWidth));
   const states = nodes.map(({ address, name }, at) => {
-    const [glyph, text, tone] = describeNodeStatus(partOf(screen, address));
+    const [glyph, text, tone] = describeNodeStatus(findNodeProgress(screen, address));
     const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
     return [span(toWidth(names[at] ?? name, width)), span(`  ${state}`, tone)];
   });
@@ -138,8 +138,8 @@ function rowsOf(screen: Screen): readonly Line[] {
 /** Returns the directory, or the command for the selected node. */
 export function supportValueAtCursor(screen: Screen): string {
   const row = rowAtCursor(screen);
-  if (row === 'folder') return wantedOf(screen).folder;
-  const plan = planOf(screen, row);
+  if (row === 'folder') return getSupportSettings(screen).folder;
+  const plan = findNodePlan(screen, row);
   return plan ? screen.upgrade.shown(plan.command) : '';
 }
 
@@ -167,13 +167,13 @@ function resultLines({ collected }: SupportPart, columns: number): readonly Line
     ...problems.flatMap(({ source, message }) =>
       hanging(` ${statusGlyphs.warning} `, sanitizeLine(`${source}: ${withoutRpc(message)}`), columns, 'warning'),
     ),
-    ...(entries ?? []).map(({ name }) => lineOf(`   ${name}`, 'dim')),
+    ...(entries ?? []).map(({ name }) => toLine(`   ${name}`, 'dim')),
   ];
 }
 
 function nodeLines(screen: Screen, address: string, columns: number): readonly Line[] {
-  const part = partOf(screen, address);
-  const plan = planOf(screen, address);
+  const part = findNodeProgress(screen, address);
+  const plan = findNodePlan(screen, address);
   const isOpen = !part || part.state === 'waiting' || part.state === 'collecting';
   return [
     ...(part ? resultLines(part, columns) : []),
@@ -195,15 +195,15 @@ function summary(screen: Screen): string {
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const settings = settingsOf(screen);
+  const settings = listSettingRows(screen);
   const row = rowAtCursor(screen);
-  const { addresses } = wantedOf(screen);
+  const { addresses } = getSupportSettings(screen);
   const isNode = addresses.includes(row);
   const title = ` Support bundle · ${clusterTitle(screen)} · ${counted(addresses.length, 'node')}`;
   return {
-    head: [lineOf(title, 'bold'), lineOf(` ${summary(screen)}`)],
+    head: [toLine(title, 'bold'), toLine(` ${summary(screen)}`)],
     gapAfter: 2,
-    rows: rowsOf(screen),
+    rows: settingAndNodeLines(screen),
     keys: [...settings.map(({ key }) => key), ...addresses],
     title: isNode ? screen.nodeName(row) : 'what each file holds',
     details: isNode ? nodeLines(screen, row, columns) : aboutLines(screen, columns),
@@ -217,7 +217,7 @@ export const supportPage: PageDefinition = {
     label: () => ' Directory:',
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'support', settingsOf(screen), field, (wanted) => change(screen, wanted)),
+      submitChoice(screen, 'support', listSettingRows(screen), field, (wanted) => change(screen, wanted)),
     confirms: () => false,
   },
   onClose: leave,

@@ -4,10 +4,10 @@ import {
   type FileSort,
   isMeasured,
   mayHoldSecrets,
-  parentOf,
   pathFrom,
+  splitParentPath,
 } from '../../domain/tabs/files.ts';
-import { readingOf } from '../../state/tabs/tab-store.ts';
+import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { findOpenEntryBlocker, keyOfEntry, keyOfName, pathOfEntry } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
@@ -30,7 +30,7 @@ export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
 function measuredAbove(screen: Screen, path: string): string | null {
   const { path: shown, measured } = chosenFiles(screen);
   const last = measured ?? shown;
-  const hasUsage = lastValue(readingOf(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
+  const hasUsage = lastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
   return hasUsage && last !== path && isMeasured(last, path) ? last : null;
 }
 
@@ -65,7 +65,7 @@ interface EntryAtCursor {
 /** Returns the selected entry and the path that Enter opens. */
 function entryAtCursor(screen: Screen): EntryAtCursor | null {
   const { path } = chosenFiles(screen);
-  const folder = lastValue(readingOf(screen.sources.tabs.getState(), 'list', [path]).loaded);
+  const folder = lastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
   const key = sheetRowAtCursor(screen, 'files')?.key;
   const entry = folder?.entries.find((one) => keyOfEntry(one, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;
@@ -133,7 +133,7 @@ export const filesBindings: readonly Binding[] = [
     footer: 'up',
     description: 'go to the parent directory',
     ...planned((screen) => {
-      const parent = parentOf(chosenFiles(screen).path);
+      const parent = splitParentPath(chosenFiles(screen).path);
       if (parent === null) return '/ has no parent directory';
       return () => showFolder(screen, parent.folder, keyOfName(parent.name));
     }),

@@ -14,7 +14,7 @@ export const tones: Readonly<Record<SheetTone, Tone>> = {
   bad: 'blocked',
 };
 
-const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
+const formatCells = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
   placed.map((column, index) =>
     index === placed.length - 1 ? cellText(cells, column) : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
   );
@@ -57,7 +57,7 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
   const placed = placeColumns(section.columns, [titles, ...measured], room);
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
   const lineOfRow = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
-    const texts = textsOf(cells, placed);
+    const texts = formatCells(cells, placed);
     if (!hasTones) return [span(texts.join(''), tones[tone])];
     return texts.map((text, index) => {
       const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
@@ -65,7 +65,7 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
     });
   };
   return {
-    titles: [span(textsOf(titles, placed).join('').trimEnd(), 'dim')],
+    titles: [span(formatCells(titles, placed).join('').trimEnd(), 'dim')],
     rows: section.rows.map(lineOfRow),
   };
 }

@@ -9,16 +9,16 @@ export function keyOfTab(tab: TabName): string | null {
   return at < 9 ? String(at + 1) : at === 9 ? '0' : null;
 }
 
-const labelOf = (tab: TabName): string => [keyOfTab(tab), tabTitles[tab]].filter(Boolean).join(' ');
+const getTabLabel = (tab: TabName): string => [keyOfTab(tab), tabTitles[tab]].filter(Boolean).join(' ');
 
 const gap = 2;
-const widthOf = (tab: TabName): number => displayWidth(labelOf(tab)) + gap;
+const getTabWidth = (tab: TabName): number => displayWidth(getTabLabel(tab)) + gap;
 
 /** Always returns at least the first tab. */
 function leading(tabs: readonly TabName[], room: number): readonly TabName[] {
   let width = 0;
   return tabs.filter((tab, at) => {
-    width += widthOf(tab);
+    width += getTabWidth(tab);
     return at === 0 || width <= room;
   });
 }
@@ -42,7 +42,7 @@ export function tabBar(name: string, open: TabName, columns: number): Line {
     span(before, 'bold'),
     span(isFirst ? '  ' : '‹ ', 'dim'),
     ...shown.map((tab) =>
-      tab === open ? span(`▸${labelOf(tab)} `, 'accent') : span(` ${labelOf(tab)} `, 'dim', { tab }),
+      tab === open ? span(`▸${getTabLabel(tab)} `, 'accent') : span(` ${getTabLabel(tab)} `, 'dim', { tab }),
     ),
     span(isLast ? '' : '›', 'dim'),
   ];

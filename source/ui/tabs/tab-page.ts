@@ -14,14 +14,14 @@ import { pageOfTab, type TabPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, type Line, labelled, lineOf, span, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, labelled, span, statusGlyphs, toLine } from '../text/lines.ts';
 import { hideSecretsAgain } from './commands.ts';
 import { snapshotField } from './etcd-snapshot.ts';
 import { pathField } from './files-bindings.ts';
 import { withoutTitle } from './row-details.ts';
 import { allDetailLines, detailLines, rowIndent, sectionLines, tableWidth } from './sheet-lines.ts';
 import { tabBar } from './tab-bar.ts';
-import { followedText, headingMark, sheetOf, shownNode, tabCommands } from './tab-state.ts';
+import { followedText, getTabSheet, headingMark, shownNode, tabCommands } from './tab-state.ts';
 
 type Readings = Readonly<Record<string, PartReading<unknown>>>;
 
@@ -30,7 +30,7 @@ function isCounted(section: Section, readings: Readings, isFiltered: boolean): b
   const { from = [], rows } = section;
   if (rows.length > 0) return true;
   return (
-    failureOf(section, readings, isFiltered) === null &&
+    findSectionFailure(section, readings, isFiltered) === null &&
     from.every((key) => (readings[key]?.loaded.status ?? 'loading') !== 'loading')
   );
 }
@@ -40,22 +40,22 @@ const awayText = 'the node is not responding';
 /** This line replaces the missing rows and explains why there are none. */
 function emptyLine(section: Section, readings: Readings, isFiltered: boolean, isAway: boolean): Line {
   const { from = [], none = '' } = section;
-  const error = failureOf(section, readings, isFiltered);
+  const error = findSectionFailure(section, readings, isFiltered);
   if (error !== null) {
     const { kind, message } = error;
-    if (kind === 'permission') return lineOf(`${statusGlyphs.skipped} not allowed: ${message}`, 'skipped');
-    if (kind === 'unimplemented') return lineOf(`${statusGlyphs.skipped} ${message}`, 'skipped');
-    if (isAway) return lineOf(`${statusGlyphs.skipped} ${awayText}`, 'dim');
-    return lineOf(`${statusGlyphs.blocked} could not be read: ${message}`, 'blocked');
+    if (kind === 'permission') return toLine(`${statusGlyphs.skipped} not allowed: ${message}`, 'skipped');
+    if (kind === 'unimplemented') return toLine(`${statusGlyphs.skipped} ${message}`, 'skipped');
+    if (isAway) return toLine(`${statusGlyphs.skipped} ${awayText}`, 'dim');
+    return toLine(`${statusGlyphs.blocked} could not be read: ${message}`, 'blocked');
   }
   if (from.some((key) => (readings[key]?.loaded.status ?? 'loading') === 'loading')) {
-    return lineOf(`${statusGlyphs.reading} loading`, 'reading');
+    return toLine(`${statusGlyphs.reading} loading`, 'reading');
   }
-  return lineOf(isFiltered ? 'no rows match the filter' : none, 'dim');
+  return toLine(isFiltered ? 'no rows match the filter' : none, 'dim');
 }
 
 /** Returns the error of the first part that failed. The rows come from the first part, and the others only add to them. */
-function failureOf({ from = [] }: Section, readings: Readings, isFiltered: boolean): Failure | null {
+function findSectionFailure({ from = [] }: Section, readings: Readings, isFiltered: boolean): Failure | null {
   const [main = ''] = from;
   if (isFiltered && lastValue(readings[main]?.loaded ?? loading) !== null) return null;
   for (const key of from) {
@@ -72,7 +72,7 @@ function failureDetails(
   isFiltered: boolean,
   node: NodeRecord,
 ): readonly Detail[] {
-  const error = failureOf(section, readings, isFiltered);
+  const error = findSectionFailure(section, readings, isFiltered);
   if (error === null) return [];
   const next = failureAdvice(error, node);
   return [{ label: 'why', text: error.message }, ...(next === null ? [] : [{ label: 'what to do', text: next }])];
@@ -107,15 +107,15 @@ interface Row {
 
 const headingKey = ({ key }: Section, what: string): string => `${headingMark}${what}:${key}`;
 
-function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: number): readonly Row[] {
+function buildTabRows(screen: Screen, tab: TabName, { sections }: Sheet, columns: number): readonly Row[] {
   const { readings } = screen.sources.tabs.getState();
   const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
   const isAway = shownNode(screen)?.contact.state === 'failing';
   const [first] = sections;
-  const isUnread = (one: Section) => one.rows.length === 0 && failureOf(one, readings, isFiltered) !== null;
+  const isUnread = (one: Section) => one.rows.length === 0 && findSectionFailure(one, readings, isFiltered) !== null;
   // One line is enough, because every section would give the same reason.
   if (isAway && first && sections.every(isUnread)) {
-    const line = lineOf(`${statusGlyphs.blocked} ${awayText}`, 'blocked');
+    const line = toLine(`${statusGlyphs.blocked} ${awayText}`, 'blocked');
     return [{ key: headingKey(first, 'none'), line, row: null, section: first }];
   }
   const isOne = sections.length === 1;
@@ -136,7 +136,7 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
     });
     return [
       ...(index > 0 && isRoomy ? [textRow('gap', blank)] : []),
-      ...(isOne ? [] : [textRow('title', lineOf(heading, 'bold'))]),
+      ...(isOne ? [] : [textRow('title', toLine(heading, 'bold'))]),
       ...(isOne || !hasTitles || rows.length === 0 ? [] : [textRow('columns', titles)]),
       ...section.rows.map((row, at): Row => ({ key: row.key, line: rows[at] ?? [], row, section })),
       ...(rows.length === 0 ? [textRow('none', emptyLine(section, readings, isFiltered, isAway))] : []),
@@ -157,7 +157,7 @@ function commandText(screen: Screen, tab: TabName, columns: number): string {
   return displayWidth(whole) <= columns ? whole : fitParts(['', pace], columns);
 }
 
-function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {
+function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {
   const { filter } = pageView(screen, pageOfTab(tab));
   const { readings } = screen.sources.tabs.getState();
   const [section] = sheet.sections;
@@ -194,23 +194,23 @@ function commandDetails(screen: Screen, tab: TabName, columns: number): readonly
 export const rowTitle = (row: SheetRow | null): string =>
   row?.cells.map((cell) => cell.replace(/^[\s├└─]+/, '').trim()).find((cell) => cell !== '') ?? '';
 
-function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
+function buildTabContent(screen: Screen, tab: TabName, columns: number): PageContent {
   const node = shownNode(screen);
-  const sheet = sheetOf(screen, tab);
+  const sheet = getTabSheet(screen, tab);
   const name = screen.nodeName(node?.address ?? '–');
   const bar = tabBar(name, tab, columns);
   if (sheet === null) {
-    const gone = lineOf(` this node no longer exists; press ${userKey('back', 'q')} to go back`);
+    const gone = toLine(` this node no longer exists; press ${userKey('back', 'q')} to go back`);
     return { head: [bar, gone], rows: [], keys: [], title: '', details: [] };
   }
-  const rows = rowsOf(screen, tab, sheet, columns);
+  const rows = buildTabRows(screen, tab, sheet, columns);
   const { cursor, isWhole } = pageView(screen, pageOfTab(tab));
   const initial = rows.find(({ row }) => row !== null) ?? rows[0];
   const at = rows.find(({ key }) => key === cursor) ?? initial;
   const title = at?.row?.title ?? rowTitle(at?.row ?? null);
   const rowDetails = withoutTitle(at?.row?.details?.() ?? [], title, columns);
   return {
-    head: [bar, ...headOf(screen, tab, sheet, columns)],
+    head: [bar, ...headerLines(screen, tab, sheet, columns)],
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
     ...(initial ? { initial: initial.key } : {}),
@@ -225,7 +225,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
 
 function tabPage(tab: TabName): PageDefinition {
   return {
-    content: (screen, columns) => contentOf(screen, tab, columns),
+    content: (screen, columns) => buildTabContent(screen, tab, columns),
     field: fieldByKind({ snapshot: snapshotField, path: pathField }, filterField(pageOfTab(tab))),
     onClose: hideSecretsAgain,
   };

@@ -1,12 +1,12 @@
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { errorOf, isNotAllowed } from '../../domain/loaded.ts';
+import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { WantedTab } from '../../state/tabs/tab-reader.ts';
-import { readingOf } from '../../state/tabs/tab-store.ts';
+import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
-import { commandOf, partOf } from '../../views/tabs/wanted.ts';
+import { getPart, getPartCommand } from '../../views/tabs/wanted.ts';
 import { pageOfTab, tabOfPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
@@ -18,10 +18,10 @@ export function shownNode(screen: Screen): NodeRecord | null {
 }
 
 /** Returns how the node's configuration compares with the configuration folder. */
-const comparisonOf = (screen: Screen, address: string | null): NodeComparison | undefined =>
+const getConfigComparison = (screen: Screen, address: string | null): NodeComparison | undefined =>
   address === null ? undefined : screen.sources.drift.getState().nodes[address];
 
-function inputOf(screen: Screen): TabInput | null {
+function buildTabInput(screen: Screen): TabInput | null {
   const node = shownNode(screen);
   if (node === null) return null;
   const cluster = screen.cluster();
@@ -32,9 +32,9 @@ function inputOf(screen: Screen): TabInput | null {
     node,
     cluster,
     choices: screen.view.getState().node.choices,
-    read: (part, args) => readingOf(own, part, args),
+    read: (part, args) => getPartReading(own, part, args),
     now: cluster.clock,
-    comparison: comparisonOf(screen, node.address),
+    comparison: getConfigComparison(screen, node.address),
   };
 }
 
@@ -47,13 +47,20 @@ interface Made {
 const made = new WeakMap<Screen, Made>();
 
 /** Returns the tab's sheet with the filter applied, or null if no node is open. */
-export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
+export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = pageView(screen, pageOfTab(tab));
   const { node } = screen.view.getState();
-  const of = [tab, filter, node, screen.cluster(), screen.sources.tabs.getState(), comparisonOf(screen, node.address)];
+  const of = [
+    tab,
+    filter,
+    node,
+    screen.cluster(),
+    screen.sources.tabs.getState(),
+    getConfigComparison(screen, node.address),
+  ];
   const before = made.get(screen);
   if (before?.of.every((one, at) => one === of[at])) return before.sheet;
-  const input = inputOf(screen);
+  const input = buildTabInput(screen);
   const sheet = input === null ? null : filterSheet(tabs[tab].sheet(input), filter);
   made.set(screen, { of, sheet });
   return sheet;
@@ -61,26 +68,26 @@ export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
 
 /** Returns the talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
 export function tabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
-  const input = inputOf(screen);
+  const input = buildTabInput(screen);
   if (input === null) return [];
   const { parts, live } = tabs[tab];
-  return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(commandOf)];
+  return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(getPartCommand)];
 }
 
 /** Returns "live" or "interrupted" for a tab that streams its data, and null for other tabs. */
 export function followedText(screen: Screen, tab: TabName): string | null {
   const parts = tabs[tab].parts(screen.view.getState().node.choices, shownNode(screen));
-  const stream = parts.find(({ part }) => partOf(part).kind === 'stream');
+  const stream = parts.find(({ part }) => getPart(part).kind === 'stream');
   if (stream === undefined) return null;
-  const { loaded } = readingOf(screen.sources.tabs.getState(), stream.part, stream.words);
-  return errorOf(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
+  const { loaded } = getPartReading(screen.sources.tabs.getState(), stream.part, stream.words);
+  return getLoadError(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 
 /** This character keeps heading keys apart, because no row key starts with it. */
 export const headingMark = '\u0000';
 
 export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
-  const rows = (sheetOf(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
+  const rows = (getTabSheet(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
   const { cursor } = pageView(screen, pageOfTab(tab));
   if (cursor?.startsWith(headingMark)) return null;
   return rows.find(({ key }) => key === cursor) ?? rows[0] ?? null;

@@ -1,7 +1,7 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import { hanging, type Line, lineOf, span, statusGlyphs } from './lines.ts';
+import { hanging, type Line, span, statusGlyphs, toLine } from './lines.ts';
 
 /** What the checks of the wizard, of the other plans and of a run have in common. */
 interface ShownCheck {
@@ -53,7 +53,7 @@ export function foldedText(folded: readonly ShownCheck[]): string {
 }
 
 export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
-  lineOf(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed');
+  toLine(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed');
 
 /** Each check as a wrapped sentence. Folded ones are dim. */
 export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>

@@ -1,6 +1,6 @@
 import { listed } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
-import { blank, hanging, type Line, lineOf, span } from './lines.ts';
+import { blank, hanging, type Line, span, toLine } from './lines.ts';
 
 /** Matches the flags that are the same in every command, with their values, which may be quoted. */
 const connection = / --(?:talosconfig|context) (?:'[^']*'|[^\s'])+/g;
@@ -91,7 +91,7 @@ export function plannedStepLines(steps: readonly StepText[], columns: number): r
       ...commandsLines(commands.map(short), columns),
       blank,
     ]),
-    ...(legend.length === 0 ? [] : [lineOf(' Shortened above:', 'dim')]),
+    ...(legend.length === 0 ? [] : [toLine(' Shortened above:', 'dim')]),
     ...legend.flatMap((text) => hanging(' ', text, columns, 'dim')),
   ];
 }

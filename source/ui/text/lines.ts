@@ -33,7 +33,7 @@ export function span(text: string, tone: Tone = 'plain', press?: Press): Span {
   return press === undefined ? { text, tone } : { text, tone, press };
 }
 
-export function lineOf(text: string, tone: Tone = 'plain'): Line {
+export function toLine(text: string, tone: Tone = 'plain'): Line {
   return [{ text, tone }];
 }
 
@@ -63,7 +63,7 @@ export function hanging(
   indent: number = before.length,
 ): readonly Line[] {
   return wrapped(text, columns - Math.max(before.length, indent) - 1).map((part, index) =>
-    lineOf(`${index === 0 ? before : ' '.repeat(indent)}${part}`, tone),
+    toLine(`${index === 0 ? before : ' '.repeat(indent)}${part}`, tone),
   );
 }
 
@@ -86,7 +86,7 @@ export function labelled(
   ]);
 }
 
-export function textOf(line: Line): string {
+export function lineToText(line: Line): string {
   return line.map(({ text }) => text).join('');
 }
 

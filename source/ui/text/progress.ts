@@ -30,7 +30,7 @@ const tones: Readonly<Record<ProgressState, Tone>> = {
   'not seen': 'dim',
 };
 
-const titleOf = ({ name, state }: ProgressPhase, now: number): string =>
+const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
   `${state === 'running' ? wheelAt(now) : glyphs[state]} ${name}`;
 
 function tookMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
@@ -38,24 +38,25 @@ function tookMs({ state, startedAt, endedAt }: ProgressPhase, now: number): numb
   return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
 }
 
-function timeOf(phase: ProgressPhase, now: number): string {
+function formatElapsed(phase: ProgressPhase, now: number): string {
   const took = tookMs(phase, now);
   return took === null ? '' : durationText(took);
 }
 
-const outcomeOf = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
+const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
 
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
-function barOf(phase: ProgressPhase, now: number, width: number): readonly Span[] {
+function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (tookMs(phase, now) ?? 0) / usualMs;
   const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
   return [span('━'.repeat(full), tones[state]), span('─'.repeat(width - full), 'dim')];
 }
 
-function noteOf(phase: ProgressPhase, now: number): Span {
+function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
-  if (usualMs === null || (state !== 'running' && state !== 'waiting')) return span(outcomeOf(phase), tones[state]);
+  if (usualMs === null || (state !== 'running' && state !== 'waiting'))
+    return span(describeOutcome(phase), tones[state]);
   const usual = durationText(usualMs);
   return (tookMs(phase, now) ?? 0) > 3 * usualMs
     ? span(`slower than the usual ${usual}`, 'warning')
@@ -70,10 +71,10 @@ const barWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floo
 function phaseRow(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
   const { state, words } = phase;
   return [
-    span(indent + padEnd(titleOf(phase, now), nameWidth + 4), tones[state]),
-    ...barOf(phase, now, barWidth(columns)),
-    span(` ${padStart(timeOf(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
-    noteOf(phase, now),
+    span(indent + padEnd(formatPhaseTitle(phase, now), nameWidth + 4), tones[state]),
+    ...progressBarSpans(phase, now, barWidth(columns)),
+    span(` ${padStart(formatElapsed(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
+    phaseNoteSpan(phase, now),
     ...(state === 'running' && words ? [span(` · ${words}`, 'dim')] : []),
   ];
 }
@@ -83,8 +84,8 @@ function flowing(phases: readonly ProgressPhase[], now: number, columns: number)
   const lines: Span[][] = [];
   let room = 0;
   for (const phase of phases) {
-    const [outcome, time] = [outcomeOf(phase), timeOf(phase, now)];
-    const text = [titleOf(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
+    const [outcome, time] = [describeOutcome(phase), formatElapsed(phase, now)];
+    const text = [formatPhaseTitle(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
     const width = displayWidth(text) + 2;
     if (width > room) {
       lines.push([span(' ')]);

@@ -10,7 +10,7 @@ import {
   formatDayOrTime,
   reachesInto,
 } from '../../views/timeline/words.ts';
-import { blank, type Line, lineOf, span } from '../text/lines.ts';
+import { blank, type Line, span, toLine } from '../text/lines.ts';
 
 const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const ranks = { bad: 0, warning: 1, calm: 2 } as const;
@@ -24,11 +24,11 @@ const shortSubject = (entry: TimelineEntry): string =>
   entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > maxSubjectWidth ? '2 nodes' : entrySubject(entry);
 
 /** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
-function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
+function formatEntryBlocks(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
   const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
-  const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
+  const formatTime = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const timeWidth = getMaxWidth(entries.map(timeOf));
+  const timeWidth = getMaxWidth(entries.map(formatTime));
   const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubject)));
   return entries.map((entry) => {
     const subject = entry.nodes.length === 0 ? '' : `${toWidth(shortSubject(entry), subjectWidth)}  `;
@@ -37,12 +37,12 @@ function blocksOf(entries: readonly TimelineEntry[], now: number, columns: numbe
     const isGap = entry.kind === 'unwatched';
     return [
       [
-        span(`${timeOf(entry).padStart(timeWidth)} `, 'dim'),
+        span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
         span(`${entryGlyph(entry)} `, isGap ? 'dim' : tones[entry.gravity]),
         span(subject, 'bold'),
         span(first, isGap ? 'dim' : 'plain'),
       ],
-      ...[second, rest.join(' ')].filter(Boolean).map((text) => lineOf(`${' '.repeat(indent)}${text}`)),
+      ...[second, rest.join(' ')].filter(Boolean).map((text) => toLine(`${' '.repeat(indent)}${text}`)),
     ];
   });
 }
@@ -54,8 +54,8 @@ function fitted(entries: readonly TimelineEntry[], now: number, columns: number,
   const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
   for (let count = Math.min(rows, best.length); count > 0; count--) {
     const shown = best.slice(0, count).sort((a, b) => b.at - a.at);
-    const more = count < best.length ? [lineOf(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
-    const lines = [...blocksOf(shown, now, columns).flat(), ...more];
+    const more = count < best.length ? [toLine(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
+    const lines = [...formatEntryBlocks(shown, now, columns).flat(), ...more];
     if (lines.length <= rows) return lines;
   }
   return [];
@@ -71,17 +71,17 @@ export function timelineLines(
   const since = lastLookedAt ?? 0;
   const recent = entries.filter((entry) => reachesInto(entry, since));
   const earlier = entries.filter((entry) => !reachesInto(entry, since) && entry.kind !== 'unwatched');
-  if (isReading && entries.length === 0) return [lineOf('asking the nodes …', 'dim')];
+  if (isReading && entries.length === 0) return [toLine('asking the nodes …', 'dim')];
   const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${formatDayAndTime(since, now)}`;
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const quiet = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
-    lineOf(heading, 'dim'),
+    toLine(heading, 'dim'),
     ...fitted(recent, now, columns, rows - 1),
-    ...(isQuiet ? [lineOf(quiet, isReading ? 'dim' : 'plain')] : []),
+    ...(isQuiet ? [toLine(quiet, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.
-    ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => lineOf(one, 'dim'))) : []),
+    ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => toLine(one, 'dim'))) : []),
   ];
   const before = fitted(earlier, now, columns, rows - lines.length - 2);
-  return [...lines, ...(before.length === 0 ? [] : [blank, lineOf('earlier', 'dim'), ...before])].slice(0, rows);
+  return [...lines, ...(before.length === 0 ? [] : [blank, toLine('earlier', 'dim'), ...before])].slice(0, rows);
 }

@@ -34,14 +34,14 @@ export function stripMarks(
   width: number,
 ): readonly Mark[] {
   const span = stripSpan(entries, now);
-  const columnOf = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
-  const first = columnOf(Math.min(now, ...entries.map(({ at }) => at)));
+  const toColumn = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
+  const first = toColumn(Math.min(now, ...entries.map(({ at }) => at)));
   const strip = Array.from({ length: width }, (_, column): Mark => (column < first ? 'unwatched' : 'quiet'));
   for (const { kind, gravity, at, endedAt, isOngoing, nodes } of entries) {
     if (nodes.length > 0 && !nodes.some((node) => node.address === address)) continue;
     const mark = kind === 'unwatched' ? kind : gravity;
-    const last = columnOf(isOngoing ? now : (endedAt ?? at));
-    for (let column = Math.max(0, columnOf(at)); column <= last; column++) {
+    const last = toColumn(isOngoing ? now : (endedAt ?? at));
+    for (let column = Math.max(0, toColumn(at)); column <= last; column++) {
       if (markOrder.indexOf(mark) < markOrder.indexOf(strip[column] ?? 'quiet')) strip[column] = mark;
     }
   }

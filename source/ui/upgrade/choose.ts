@@ -1,7 +1,7 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { changePage, openPageField } from '../pages/commands.ts';
-import { changeChoices, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts';
+import { changeChoices, getUpgradeView, readOnly } from '../pages/upgrade-view.ts';
 import { takeBackPowerOverride } from '../power/override.ts';
 import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { hasBothRoles, plannedNode } from './nodes-page.ts';
@@ -17,7 +17,7 @@ const upgraded = (screen: Screen): readonly string[] =>
 export function findMoveBlocker(screen: Screen, direction: 1 | -1): string | null {
   const node = plannedNode(screen);
   if (node?.part !== 'upgrade') return 'this node is not upgraded, so it has no place in the order';
-  const { canary } = upgradeViewOf(screen).choices;
+  const { canary } = getUpgradeView(screen).choices;
   const order = upgraded(screen);
   const to = order.indexOf(node.address) + direction;
   if (to < 0 || to >= order.length) return direction === 1 ? 'already the last' : 'already the first';
@@ -42,14 +42,14 @@ export function moveInOrder(screen: Screen, direction: 1 | -1): void {
 export function findExcludeBlocker(screen: Screen): string | null {
   const node = plannedNode(screen);
   if (!node) return 'no nodes found yet';
-  if (upgradeViewOf(screen).choices.leftOut.includes(node.address)) return null;
+  if (getUpgradeView(screen).choices.leftOut.includes(node.address)) return null;
   return node.part === 'at target' || node.part === 'newer' ? 'this node needs no upgrade' : null;
 }
 
 export function toggleLeftOut(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
-  const { leftOut, canary } = upgradeViewOf(screen).choices;
+  const { leftOut, canary } = getUpgradeView(screen).choices;
   const others = leftOut.filter((address) => address !== node.address);
   const isOut = others.length < leftOut.length;
   changePage(screen, 'plan', { cursor: node.address });
@@ -61,26 +61,26 @@ export function toggleLeftOut(screen: Screen): void {
 
 export function findCanaryBlocker(screen: Screen): string | null {
   if (plannedNode(screen)?.part !== 'upgrade') return 'this node is not upgraded';
-  const isSet = upgradeViewOf(screen).choices.canary !== null;
+  const isSet = getUpgradeView(screen).choices.canary !== null;
   return isSet || upgraded(screen).length > 1 ? null : 'no other node is upgraded';
 }
 
 export function toggleCanary(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
-  const { canary } = upgradeViewOf(screen).choices;
+  const { canary } = getUpgradeView(screen).choices;
   changePage(screen, 'plan', { cursor: node.address });
   changeChoices(screen, { canary: canary === node.address ? null : node.address });
 }
 
 export function findRoleOrderBlocker(screen: Screen): string | null {
-  const isOwn = upgradeViewOf(screen).choices.sequence.length > 0;
+  const isOwn = getUpgradeView(screen).choices.sequence.length > 0;
   return isOwn || hasBothRoles(screen.plan()) ? null : 'all nodes to upgrade have the same role';
 }
 
 /** Switches between control planes first and workers first, and discards any manual order. */
 export function switchOrder(screen: Screen): void {
-  const { order, sequence } = upgradeViewOf(screen).choices;
+  const { order, sequence } = getUpgradeView(screen).choices;
   changeChoices(screen, {
     order: order === 'workers-first' ? 'controlplanes-first' : 'workers-first',
     sequence: [],
@@ -103,7 +103,7 @@ export function openOverride(screen: Screen): void {
 
 const overridesHere = (screen: Screen): boolean => {
   const check = checkAtCursor(screen);
-  const { overrides } = chosenKubernetes(screen)?.request ?? upgradeViewOf(screen).choices;
+  const { overrides } = chosenKubernetes(screen)?.request ?? getUpgradeView(screen).choices;
   return overrides.some((one) => one.check === check?.id);
 };
 
@@ -117,6 +117,6 @@ export function takeBack(screen: Screen): void {
     return;
   }
   const id = checkAtCursor(screen)?.id;
-  const { overrides } = upgradeViewOf(screen).choices;
+  const { overrides } = getUpgradeView(screen).choices;
   changeChoices(screen, { overrides: overrides.filter(({ check }) => check !== id) });
 }

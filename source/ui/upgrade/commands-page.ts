@@ -4,7 +4,7 @@ import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
-import { overriddenOf, planVerdict } from '../pages/plan-lines.ts';
+import { listOverriddenFindings, planVerdict } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
 import { plannedStepLines, type StepText } from '../text/commands.ts';
@@ -96,7 +96,7 @@ export function commandTexts(screen: Screen): readonly string[] {
   const prefix = plan.verdict === 'ready' ? '' : '# ';
   return [
     `# ${isDowngrade(plan.step) ? 'downgrade' : 'upgrade'} to ${targetText(plan.target)}: ${planVerdict(plan).text}`,
-    ...overriddenOf(plan).map(({ reason }) => `# overridden: ${reason}`),
+    ...listOverriddenFindings(plan).map(({ reason }) => `# overridden: ${reason}`),
     '# run one after the other; if one fails, fix that before you continue',
     ...(plan.verdict === 'ready' ? [] : ['# not ready: run these only once nothing blocks the upgrade']),
     ...plan.steps.flatMap((step) => [

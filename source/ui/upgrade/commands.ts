@@ -9,12 +9,12 @@ import { isOwnRunInProgress } from '../pages/run-view.ts';
 import {
   changeChoices,
   changeUpgrade,
+  getUpgradeView,
   goToPage,
   isWizardOpen,
   openWizard,
   readOnly,
   showReleases,
-  upgradeViewOf,
 } from '../pages/upgrade-view.ts';
 import { chosenKubernetes, forgetKubernetes } from './kubernetes/chosen.ts';
 import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
@@ -39,13 +39,13 @@ export function openAnew(screen: Screen): void {
 
 /** Node choices from the command line are merged with the user's own once the node names are known. */
 export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<Choices>): void {
-  if (hasTarget(upgradeViewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
+  if (hasTarget(getUpgradeView(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
   openWizard(screen);
   const reason = 'still looking for the nodes from the command line';
   changeUpgrade(screen, { unknownNodes: { verdict: 'reading', reason } });
   resolveChoices().then(
     ({ leftOut, canary }) => {
-      const { choices } = upgradeViewOf(screen);
+      const { choices } = getUpgradeView(screen);
       const all = [...new Set([...choices.leftOut, ...leftOut])];
       changeChoices(screen, { leftOut: all, canary: choices.canary ?? canary });
       changeUpgrade(screen, { unknownNodes: null });
@@ -63,7 +63,7 @@ export function leaveWizard(screen: Screen): void {
   if (isWizardOpen(screen.view.getState())) return;
   forgetKubernetes(screen);
   // A later upgrade must not include an extension change that the user has abandoned.
-  if (upgradeViewOf(screen).choices.target.schematics) {
+  if (getUpgradeView(screen).choices.target.schematics) {
     changeUpgrade(screen, { choices: screen.upgrade.defaults, page: 'target', planPage: 'target' });
   }
   const { pulls } = screen.upgrade.survey.getState();
@@ -75,12 +75,12 @@ export function leaveWizard(screen: Screen): void {
 }
 
 export function stepPage(screen: Screen, direction: 1 | -1): void {
-  const page = wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction];
+  const page = wizardPages[wizardPages.indexOf(getUpgradeView(screen).page) + direction];
   if (page) goToPage(screen, page);
 }
 
 export function findPageTurnBlocker(screen: Screen, direction: 1 | -1): string | null {
-  if (wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction]) return null;
+  if (wizardPages[wizardPages.indexOf(getUpgradeView(screen).page) + direction]) return null;
   return direction === 1 ? 'this is the last page' : 'this is the first page';
 }
 
@@ -95,7 +95,7 @@ export function findNextFindingBlocker(screen: Screen): string | null {
 /** An extension change is retained unless the target is an image. A different target clears the overrides. */
 export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
   forgetKubernetes(screen);
-  const { choices } = upgradeViewOf(screen);
+  const { choices } = getUpgradeView(screen);
   const { schematics } = choices.target;
   const target = schematics && chosen.image === null ? { ...chosen, schematics } : chosen;
   const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
@@ -112,7 +112,7 @@ export function findTargetChoiceBlocker(screen: Screen): string | null {
 export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
   const row = targetRows(screen)[targetCursor(screen)];
   if (!row?.target) {
-    openPageField(screen, 'target', 'target', upgradeViewOf(screen).choices.target.image ?? '');
+    openPageField(screen, 'target', 'target', getUpgradeView(screen).choices.target.image ?? '');
     return;
   }
   chooseTarget(screen, row.target);
@@ -123,7 +123,7 @@ export function findImagePullBlocker(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
   if (chosenKubernetes(screen)) return 'each node pulls its Kubernetes images during its trial';
-  const { unknownNodes } = upgradeViewOf(screen);
+  const { unknownNodes } = getUpgradeView(screen);
   if (unknownNodes !== null) return unknownNodes.reason;
   const plan = screen.plan();
   const images = plan.checks.find(({ id }) => id === 'images');
@@ -151,7 +151,7 @@ export function findCopyCommandsBlocker(screen: Screen): string | null {
 }
 
 export function openSaveField(screen: Screen): void {
-  const { target } = upgradeViewOf(screen).choices;
+  const { target } = getUpgradeView(screen).choices;
   const to = chosenKubernetes(screen)?.upgrade.to;
   const title = to ? `kubernetes-upgrade ${to}` : `talos-upgrade ${target.version ?? targetText(target)}`;
   openPageField(screen, 'commands', 'save', fileName(title, 'txt', new Date()));

@@ -3,7 +3,7 @@ import { closePageField, keepField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { saveField } from '../pages/save-field.ts';
-import { changeChoices, upgradeViewOf } from '../pages/upgrade-view.ts';
+import { changeChoices, getUpgradeView } from '../pages/upgrade-view.ts';
 import { overrideTyped } from '../power/override.ts';
 import { chooseTarget, startImagePull, stepPage } from './commands.ts';
 import { commandTexts } from './commands-page.ts';
@@ -47,7 +47,7 @@ export const overrideField = confirmField('preflight', {
     const node = check && overridables(screen, check).find(({ name }) => name === field.state.text);
     if (!node) return;
     const override = { check: check.id, address: node.address, key: node.finding.key };
-    changeChoices(screen, { overrides: [...upgradeViewOf(screen).choices.overrides, override] });
+    changeChoices(screen, { overrides: [...getUpgradeView(screen).choices.overrides, override] });
   },
   isUndoable: () => true,
 });

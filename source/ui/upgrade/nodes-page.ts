@@ -1,8 +1,8 @@
-import { installerOf, parseImage } from '../../domain/image-reference.ts';
+import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import type { ImageChoice, NodePart, NodePlan, Plan } from '../../domain/preflight/plan.ts';
 import { editsText } from '../../domain/schematic-change.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
-import { allOf, counted } from '../../domain/words.ts';
+import { counted, formatAllCount } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { cursorIndex } from '../core/view-state.ts';
@@ -80,7 +80,7 @@ function imageTexts({ image }: NodePlan): { readonly image: string; readonly ins
   if (!image) return { image: '', installer: '' };
   if (image.image === null) return { image: isOpen(image) ? 'loading' : 'no image', installer: '' };
   const reference = parseImage(image.image);
-  const installer = reference && installerOf(reference);
+  const installer = reference && parseInstallerName(reference);
   return {
     image: installer?.schematic
       ? `schematic ${installer.schematic.slice(0, 8)}`
@@ -118,7 +118,7 @@ const [standsAt, placeAt] = [6, 7];
 const firstClause = (text: string, width: number): string =>
   displayWidth(text) > width ? (text.split(', ')[0] ?? text) : text;
 
-function rowsOf(plan: Plan, room: number): readonly Line[] {
+function nodeRows(plan: Plan, room: number): readonly Line[] {
   const names = fitNames(plan.nodes, maxNameWidth);
   const images = plan.nodes.map(imageTexts);
   const installersDiffer = new Set(images.flatMap(({ installer }) => installer || [])).size > 1;
@@ -161,13 +161,13 @@ const orders = {
 export const hasBothRoles = ({ nodes }: Plan): boolean =>
   new Set(nodes.filter(({ part }) => part === 'upgrade').map(({ role }) => role)).size > 1;
 
-function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
+function headerLines(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   const { order, sequence, canary } = screen.view.getState().upgrade.choices;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade').length;
   const all = plan.nodes.length;
   const changes = new Set(plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])));
   const phrases = [
-    upgraded === all ? allOf(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
+    upgraded === all ? formatAllCount(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
     ...(upgraded > 1 ? ['one at a time'] : []),
     ...(hasBothRoles(plan) ? [orders[order]] : []),
     ...(sequence.length > 0 ? ['moved by hand'] : []),
@@ -197,8 +197,8 @@ export function nodesContent(screen: Screen, columns: number): PageContent {
       : `${node.name} · ${node.address}`
     : 'no nodes found yet';
   return {
-    head: headOf(screen, plan, columns),
-    rows: rowsOf(plan, columns),
+    head: headerLines(screen, plan, columns),
+    rows: nodeRows(plan, columns),
     keys: plan.nodes.map(({ address }) => address),
     title,
     details: node ? nodeDetails(screen, node, columns) : [],

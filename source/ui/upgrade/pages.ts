@@ -2,8 +2,8 @@ import type { Screen } from '../core/screen.ts';
 import { fieldByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { runOf } from '../pages/run-view.ts';
-import { upgradeViewOf } from '../pages/upgrade-view.ts';
+import { getRunProgress } from '../pages/run-view.ts';
+import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { blank, hanging, type Line, statusGlyphs } from '../text/lines.ts';
 import { leaveWizard } from './commands.ts';
 import { commandsContent } from './commands-page.ts';
@@ -15,7 +15,7 @@ import { stepsLine, targetContent } from './target-page.ts';
 
 /** Shows all checks of the preflight before the current node, with their findings. */
 function checksOfRun(screen: Screen, columns: number): PageContent {
-  const run = runOf(screen.upgrade.run.getState());
+  const run = getRunProgress(screen.upgrade.run.getState());
   const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
     ...findings.flatMap((one) =>
@@ -36,14 +36,14 @@ const contents = {
 
 /** Shows only the details pane of the wizard page that the sheet covers. */
 function sheetContent(screen: Screen, columns: number): PageContent {
-  return { ...contents[upgradeViewOf(screen).page](screen, columns), head: [], rows: [], keys: [] };
+  return { ...contents[getUpgradeView(screen).page](screen, columns), head: [], rows: [], keys: [] };
 }
 
 /** Adds a blank line below the header if the page is tall enough. */
 const spaced =
-  (contentOf: PageDefinition['content']): PageDefinition['content'] =>
+  (buildContent: PageDefinition['content']): PageDefinition['content'] =>
   (screen, columns) => {
-    const content = contentOf(screen, columns);
+    const content = buildContent(screen, columns);
     return { ...content, gapAfter: content.head.length };
   };
 

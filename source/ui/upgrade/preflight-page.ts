@@ -18,7 +18,7 @@ import {
   listUnfolded,
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 
 interface PlannedPull {
@@ -42,7 +42,7 @@ export function plannedPulls({ nodes, steps }: Plan): readonly PlannedPull[] {
 }
 
 /** Returns null if no pull was requested for the node, or if it was for a different image. */
-function pullOf({ pulls }: Survey, { node, image }: PlannedPull): Pull | null {
+function getPullProgress({ pulls }: Survey, { node, image }: PlannedPull): Pull | null {
   const known = pulls[node.address];
   return known?.image === image ? known.pull : null;
 }
@@ -50,14 +50,14 @@ function pullOf({ pulls }: Survey, { node, image }: PlannedPull): Pull | null {
 /** Returns the images that are neither pulled nor being pulled. */
 export function openPulls(plan: Plan, survey: Survey): readonly PlannedPull[] {
   return plannedPulls(plan).filter((one) => {
-    const pull = pullOf(survey, one);
+    const pull = getPullProgress(survey, one);
     return pull === null || pull.state === 'failed';
   });
 }
 
 /** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
 function pullSummary(plan: Plan, survey: Survey): string | null {
-  const states = plannedPulls(plan).map((one) => pullOf(survey, one)?.state ?? null);
+  const states = plannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
   const count = (state: Pull['state']): number => states.filter((one) => one === state).length;
   const parts = [
     [count('pulled'), 'pulled'],
@@ -79,7 +79,7 @@ const glyphs: Readonly<Record<Pull['state'], string>> = { pulling: '…', pulled
 function pullLines(screen: Screen, columns: number): readonly Line[] {
   const survey = screen.upgrade.survey.getState();
   return plannedPulls(screen.plan()).flatMap((one) => {
-    const pull = pullOf(survey, one);
+    const pull = getPullProgress(survey, one);
     if (!pull) return [];
     const { text, tone } = describePull(pull);
     return hanging(` ${glyphs[pull.state]} `, `${one.node.name}: ${text}`, columns, tone);
@@ -102,7 +102,7 @@ export function pullContent(screen: Screen, columns: number): PageContent {
     keys: [],
     title: `pull the image on ${counted(pulls.length, 'node')}?`,
     details: [
-      lineOf(
+      toLine(
         screen.cluster().production
           ? ' y asks for the name of the cluster, then pulls; any other key cancels'
           : ' y pulls; any other key cancels',
@@ -185,11 +185,11 @@ export function listCheckOverrideWords(screen: Screen): readonly string[] {
   return kubernetes ? listPowerOverrideWords(screen, kubernetes) : [];
 }
 
-function nameOf(screen: Screen, { address }: Finding): string | null {
+function getFindingNodeName(screen: Screen, { address }: Finding): string | null {
   return address === null ? null : screen.nodeName(address);
 }
 
-function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
+function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
   const next = nextBlockers(findings);
   const words = listCheckOverrideWords(screen);
@@ -200,7 +200,7 @@ function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly L
   const remedyAt = (index: number): string | null =>
     remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);
   const items = findings.flatMap((one, index) => [
-    ...findingLines({ ...one, remedy: remedyAt(index), canOverride: false }, nameOf(screen, one), columns),
+    ...findingLines({ ...one, remedy: remedyAt(index), canOverride: false }, getFindingNodeName(screen, one), columns),
     ...(words.length > 0 && one === next[0] ? hanging('     ', hint, columns, 'dim') : []),
   ]);
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
@@ -216,11 +216,11 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const all: readonly AnyCheck[] = plan.checks;
   const [own, folded] = [listUnfolded(all), all.filter(isFolded)];
   return {
-    head: [lineOf(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [lineOf(` ${pulls}`)])],
+    head: [toLine(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
     keys: [...own.map(({ id }) => id), foldedKey],
     initial: check?.id ?? foldedKey,
     title: check?.title ?? foldedText(folded),
-    details: check ? detailsOf(screen, check, columns) : formatChecks(folded, columns),
+    details: check ? checkDetailLines(screen, check, columns) : formatChecks(folded, columns),
   };
 }

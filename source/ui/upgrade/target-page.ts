@@ -3,12 +3,12 @@ import { lastValue } from '../../domain/loaded.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
-import { releaseOf, releasesText, typedVersion } from '../../domain/releases.ts';
+import { findRelease, releasesText, typedVersion } from '../../domain/releases.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
 import { kubernetesOffers } from '../../domain/upgrade-k8s/offers.ts';
-import { allOf, counted } from '../../domain/words.ts';
+import { counted, formatAllCount } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
@@ -17,8 +17,8 @@ import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, pathLines, verdictInShort } from '../pages/plan-lines.ts';
-import { runOf } from '../pages/run-view.ts';
-import { hanging, type Line, labelled, lineOf, type Span, span, textOf } from '../text/lines.ts';
+import { getRunProgress } from '../pages/run-view.ts';
+import { hanging, type Line, labelled, lineToText, type Span, span, toLine } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 import { kubernetesCells, kubernetesPathLines, nodeVersions } from './kubernetes/targets.ts';
 
@@ -34,7 +34,7 @@ function sameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image;
 }
 
-function versionsOf(screen: Screen): readonly (string | null)[] {
+function listTalosVersions(screen: Screen): readonly (string | null)[] {
   const nodes = selectNodes(screen.cluster().nodes);
   return nodes.map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
 }
@@ -42,7 +42,7 @@ function versionsOf(screen: Screen): readonly (string | null)[] {
 /** Returns true while no node has reported its version and at least one still may. */
 export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
-  const isKnown = versionsOf(screen).some((version) => version !== null);
+  const isKnown = listTalosVersions(screen).some((version) => version !== null);
   const mayStillRespond = ({ facts, contact }: NodeRecord) =>
     facts.version.status === 'loading' && contact.failures < triesUntilUnhealthy;
   return !isKnown && nodes.some(mayStillRespond);
@@ -51,7 +51,7 @@ export function isReadingVersions(screen: Screen): boolean {
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function targetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
-  const suggested = targetsFor(versionsOf(screen), screen.upgrade.releases).map((suggestion) => ({
+  const suggested = targetsFor(listTalosVersions(screen), screen.upgrade.releases).map((suggestion) => ({
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
@@ -125,7 +125,7 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
 
 /** The first suggestion is the nearest one, and every path leads through it. */
 function suggestionNote({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
-  const all = targetsFor(versionsOf(screen), screen.upgrade.releases);
+  const all = targetsFor(listTalosVersions(screen), screen.upgrade.releases);
   const advice = version === all[0]?.version ? [all.length > 1 ? 'recommended first' : 'recommended'] : [];
   return [note, ...advice, ...(isNewestStable ? [] : ['unsupported'])].join(', ');
 }
@@ -134,7 +134,7 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
   if (kubernetes === null) return ['another Kubernetes version…'];
   if (kubernetes) return kubernetesCells(screen, kubernetes);
   if (!target) return ['another Talos version or image…'];
-  const release = target.version === null ? null : releaseOf(screen.upgrade.releases, target.version);
+  const release = target.version === null ? null : findRelease(screen.upgrade.releases, target.version);
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
@@ -152,24 +152,24 @@ const keptCells = 3;
 /** The prefix holds the cursor and the mark of the chosen target. */
 const marksWidth = 5;
 
-function listOf(screen: Screen, columns: number): readonly Line[] {
+function targetListLines(screen: Screen, columns: number): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen).map((row) => ({ row, texts: rowTexts(row, screen) }));
   const upgrade = chosenKubernetes(screen)?.upgrade;
   const isVersionRow = ({ target, kubernetes }: TargetRow) => Boolean(kubernetes) || target?.image === null;
   const versions = rows.filter(({ row }) => isVersionRow(row));
-  const widthOf = (column: number): number =>
+  const getColumnWidth = (column: number): number =>
     Math.min(maxCellWidth, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   return rows.map(({ row, texts }) => {
     const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : sameTarget(chosen, row.target);
     const box = isChosen ? '●' : ' ';
     const cells = isVersionRow(row)
-      ? texts.map((text, column) => toWidth(text, widthOf(column)))
+      ? texts.map((text, column) => toWidth(text, getColumnWidth(column)))
       : texts.filter((text) => text !== '');
     const fitting = cells.filter(
       (_, at) => at < keptCells || displayWidth(cells.slice(0, at + 1).join(gap)) <= columns - marksWidth,
     );
-    return lineOf(`${box} ${fitting.join(gap)}`.trimEnd());
+    return toLine(`${box} ${fitting.join(gap)}`.trimEnd());
   });
 }
 
@@ -181,13 +181,14 @@ function runningText(nodes: readonly NodeRecord[], of: (node: NodeRecord) => str
     names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
   }
   const parts = [...names].map(([version, on]) => {
-    if (on.length === nodes.length) return `${version} on ${on.length === 1 ? on[0] : allOf(on.length, 'node')}`;
+    if (on.length === nodes.length)
+      return `${version} on ${on.length === 1 ? on[0] : formatAllCount(on.length, 'node')}`;
     return `${version} on ${on.length === 1 ? on[0] : `${on.length} nodes`}`;
   });
   return `${program} ${parts.join(', ') || 'unknown'}`;
 }
 
-function headOf(screen: Screen, columns: number): readonly Line[] {
+function headerLines(screen: Screen, columns: number): readonly Line[] {
   const nodes = selectNodes(screen.cluster().nodes);
   const known = releasesText(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
@@ -212,7 +213,7 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
 }
 
 /** Shows the upgrade path to the selected target, and anything that blocks it. */
-function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number): readonly Line[] {
+function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: number): readonly Line[] {
   if (row?.kubernetes) return kubernetesPathLines(screen, row.kubernetes, columns);
   if (row?.kubernetes === null)
     return hanging(' ', 'Type a version, e.g. v1.36.3, or 1.36 for its latest patch.', columns);
@@ -239,12 +240,12 @@ export function targetContent(screen: Screen, columns: number): PageContent {
   const rows = targetRows(screen);
   const row = rows[targetCursor(screen)];
   return {
-    head: headOf(screen, columns),
-    rows: listOf(screen, columns),
+    head: headerLines(screen, columns),
+    rows: targetListLines(screen, columns),
     keys: rows.map(rowKey),
     ...(row && { initial: rowKey(row) }),
     title: row?.target || row?.kubernetes ? `path to ${rowKey(row)}` : 'another target',
-    details: detailsOf(screen, row, columns),
+    details: targetDetailLines(screen, row, columns),
   };
 }
 
@@ -256,7 +257,7 @@ function verdictSpan(screen: Screen): Span {
 }
 
 /** If space is short, only the open page shows its name. */
-function pagesOf(page: WizardPage, isNarrow: boolean): readonly Span[] {
+function pageTabSpans(page: WizardPage, isNarrow: boolean): readonly Span[] {
   return wizardPages.flatMap((name, index): readonly Span[] => [
     span(index === 0 ? ' ' : '  '),
     name === page
@@ -268,16 +269,16 @@ function pagesOf(page: WizardPage, isNarrow: boolean): readonly Span[] {
 /** Shows the current page and the plan's verdict, e.g. " ▸1 target   2 nodes …   ✖ 2 blocked". */
 export function stepsLine(screen: Screen, columns: number): Line {
   const { page } = screen.view.getState().upgrade;
-  const run = runOf(screen.upgrade.run.getState());
+  const run = getRunProgress(screen.upgrade.run.getState());
   const plan = run?.state.plan;
   // The pages before the run page apply only to upgrades.
   if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) return [];
   // On the run page, the plan's verdict would be about a different upgrade.
-  if (page === 'run') return pagesOf(page, false);
+  if (page === 'run') return pageTabSpans(page, false);
   const verdict = verdictSpan(screen);
-  const roomIn = (steps: Line): number => columns - displayWidth(textOf(steps)) - displayWidth(verdict.text) - 1;
-  const whole = pagesOf(page, false);
-  const steps = roomIn(whole) < 1 ? pagesOf(page, true) : whole;
+  const roomIn = (steps: Line): number => columns - displayWidth(lineToText(steps)) - displayWidth(verdict.text) - 1;
+  const whole = pageTabSpans(page, false);
+  const steps = roomIn(whole) < 1 ? pageTabSpans(page, true) : whole;
   const room = roomIn(steps);
   return room < 1 ? steps : [...steps, span(' '.repeat(room)), verdict];
 }

@@ -2,19 +2,25 @@ import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
 import { serviceLog } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
-import { type ViewName, viewOf } from '../../views/views.ts';
+import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
-import { nodeAtCursor, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
+import {
+  getFilteredViewTable,
+  getViewInput,
+  getViewReadings,
+  nodeAtCursor,
+  viewRowAtCursor,
+} from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
 
 /** Opens the view with the cursor on the selected node's row, and starts reading its data. */
 export function openView(screen: Screen, name: ViewName): void {
-  const view = viewOf(name);
+  const view = getViewDefinition(name);
   const selected = screen.selectedId() ?? '';
-  const own = view.rows(viewInputOf(screen, name)).find((row) => view.nodesOf(row).includes(selected));
-  openPage(screen, name, own === undefined ? {} : { cursor: view.keyOf(own) });
-  readingsOf(screen, name).open?.();
+  const own = view.rows(getViewInput(screen, name)).find((row) => view.getNodes(row).includes(selected));
+  openPage(screen, name, own === undefined ? {} : { cursor: view.getKey(own) });
+  getViewReadings(screen, name).open?.();
 }
 
 /** This describes what an action would do now. `why` is the blocker, or null if the action is available. */
@@ -24,12 +30,12 @@ interface Outlook {
   readonly why: string | null;
 }
 
-export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unknown>): Outlook {
+export function previewViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): Outlook {
   const notNow = (reason: string): Outlook => ({ request: null, plan: null, why: reason });
   const reason = findPermissionBlocker(screen.cluster(), action.needs);
   if (reason !== null) return notNow(reason);
   const row = viewRowAtCursor(screen, name);
-  const request = row === undefined ? viewOf(name).none : action.request(row, screen.cluster());
+  const request = row === undefined ? getViewDefinition(name).none : action.request(row, screen.cluster());
   if (typeof request === 'string') return notNow(request);
   const plan = screen.sources.actions.plan(request);
   const [first] = plan.steps;
@@ -41,14 +47,14 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
 
 /** The request is checked again and needs a confirmation before anything runs. */
 export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
-  const { request, why: reason } = outlookOf(screen, name, action);
+  const { request, why: reason } = previewViewAction(screen, name, action);
   const refused = request === null ? (reason ?? 'nothing to do') : screen.sources.actions.begin(request);
   if (refused === null) openPage(screen, 'action');
   else screen.showNote(refused);
 }
 
 export function findViewLogBlocker(screen: Screen, name: ViewName): string | null {
-  if (viewRowAtCursor(screen, name) === undefined) return viewOf(name).none;
+  if (viewRowAtCursor(screen, name) === undefined) return getViewDefinition(name).none;
   return nodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
 }
 
@@ -60,8 +66,10 @@ export function showViewLog(screen: Screen, name: ViewName, service: string): vo
 }
 
 export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
-  const view = viewOf(name);
+  const view = getViewDefinition(name);
   const row = viewRowAtCursor(screen, name);
-  const shown = tableOf(screen, name).rows.find(({ key }) => row !== undefined && key === view.keyOf(row));
+  const shown = getFilteredViewTable(screen, name).rows.find(
+    ({ key }) => row !== undefined && key === view.getKey(row),
+  );
   if (shown) screen.showNote(await screen.takeAway.copy([shown.key, ...shown.cells].join('  ')));
 }

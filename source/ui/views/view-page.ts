@@ -2,17 +2,17 @@ import { userKey } from '../../domain/own-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Detail } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
-import { type ViewName, viewOf } from '../../views/views.ts';
+import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
-import { shareOf } from '../format/layout.ts';
+import { layoutListPage } from '../format/layout.ts';
 import { filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewInput, getViewReadings, viewRowAtCursor } from '../pages/view-table.ts';
 import { detailLines, rowIndent, sectionLines, tableWidth } from '../tabs/sheet-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { keyLines } from '../text/key-lines.ts';
 import { blank, hanging, type Line, span, type Tone } from '../text/lines.ts';
-import { outlookOf } from './commands.ts';
+import { previewViewAction } from './commands.ts';
 
 const gravities = {
   fine: { glyph: '✔', tone: 'passed' },
@@ -38,8 +38,8 @@ interface Extras extends Pick<PageDefinition, 'field'> {
 }
 
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
-  const view = viewOf(name);
-  const { text, gravity } = view.verdict(viewInputOf(screen, name));
+  const view = getViewDefinition(name);
+  const { text, gravity } = view.verdict(getViewInput(screen, name));
   const { filter } = pageView(screen, name);
   const title = [view.title, ...(view.isOfAll ? [] : [clusterTitle(screen)])];
   const end = filter === '' ? [] : [`/ ${filter}`];
@@ -55,11 +55,11 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
 
 /** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
 function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
-  const outlooks = viewOf(name).actions.map((action) => ({
+  const outlooks = getViewDefinition(name).actions.map((action) => ({
     key: userKey(action.name, action.key),
     words: action.description,
     footer: action.footer,
-    ...outlookOf(screen, name, action),
+    ...previewViewAction(screen, name, action),
   }));
   const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why: reason }) =>
     reason === null ? 'open' : 'blocked',
@@ -86,7 +86,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
 }
 
 function waitingFor(screen: Screen, name: ViewName): readonly Detail[] {
-  if (pageView(screen, name).filter === '') return viewOf(name).waiting(viewInputOf(screen, name));
+  if (pageView(screen, name).filter === '') return getViewDefinition(name).waiting(getViewInput(screen, name));
   return [{ label: null, text: 'No rows match the filter. Esc clears it.' }];
 }
 
@@ -96,11 +96,11 @@ const labelledOnce = (details: readonly Detail[]): readonly Detail[] =>
 /** Pressing `d` shows the details in full. */
 const maxLinesPerDetail = 3;
 
-function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: number): PageContent {
-  const view = viewOf(name);
+function viewPageContent(screen: Screen, name: ViewName, extras: Extras, columns: number): PageContent {
+  const view = getViewDefinition(name);
   const question = extras.instead?.(screen) ?? null;
   // A question shows only the first remark, because the others may name keys that would type into the field.
-  const remarks = view.remarks(viewInputOf(screen, name)).slice(0, question ? 1 : undefined);
+  const remarks = view.remarks(getViewInput(screen, name)).slice(0, question ? 1 : undefined);
   const head = [
     ...titleLines(screen, name, columns),
     ...labelledOnce(remarks).flatMap((one) => detailLines(one, columns)),
@@ -113,13 +113,13 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
     const details = [...progress, ...labelledOnce(instead).flatMap((one) => detailLines(one, columns))];
     return { head, gapAfter: head.length, rows: [], keys: [], title: '', details };
   }
-  const table = tableOf(screen, name);
+  const table = getFilteredViewTable(screen, name);
   const { titles, rows } = sectionLines(table, tableWidth(columns));
-  const key = view.keyOf(row);
+  const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
   const rowDetails = selected?.details?.() ?? [];
   const maxLines = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
-  const title = selected?.title ?? view.titleOf(row);
+  const title = selected?.title ?? view.getTitle(row);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
   const isCut = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
   const content = {
@@ -142,14 +142,14 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
 
 function withFiller(screen: Screen, content: PageContent, { filler }: Extras, columns: number): PageContent {
   if (!filler) return content;
-  const spare = shareOf({ ...content, cursor: 0 }, screen.layout().page);
+  const spare = layoutListPage({ ...content, cursor: 0 }, screen.layout().page);
   // A longer text would take its lines from the list.
   const rest = spare.rows < content.rows.length ? 0 : spare.details - content.details.length;
   return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }
 
 export const viewPage = (name: ViewName, extras: Extras = {}): PageDefinition => ({
-  content: (screen, columns) => contentOf(screen, name, extras, columns),
+  content: (screen, columns) => viewPageContent(screen, name, extras, columns),
   field: extras.field ?? filterField(name),
-  onClose: (screen) => readingsOf(screen, name).close?.(),
+  onClose: (screen) => getViewReadings(screen, name).close?.(),
 });

@@ -80,8 +80,8 @@ export function findingPlace(finding: DriftFinding): string {
   }
 }
 
-/** Explains what a finding means and what to do next. For differences, see `meaningOf`. */
-export function adviceOf(
+/** Explains what a finding means and what to do next. For differences, see `explainDifference`. */
+export function getDriftAdvice(
   finding: Exclude<DriftFinding, { readonly kind: 'difference' }>,
   isAdmin: boolean,
 ): readonly string[] {
@@ -148,7 +148,7 @@ export interface DriftRow {
 }
 
 /** Returns the reason that a node was not compared, or its findings other than differences. */
-function findingsOf(comparison: NodeComparison | undefined): readonly DriftFinding[] {
+function listComparisonFindings(comparison: NodeComparison | undefined): readonly DriftFinding[] {
   if (comparison === undefined || comparison.kind === 'reading') return [];
   if (comparison.kind !== 'compared') return [comparison];
   const { missing, drift, oldForm } = comparison;
@@ -171,7 +171,7 @@ const isAlreadyReported = (
   finding.kind === 'part' &&
   (asks !== undefined || [...mistakes, ...notes].some(({ file }) => file === finding.missing.reportedAt));
 
-const rowOf = (finding: DriftFinding, addresses: readonly string[] = []): DriftRow => ({
+const toDriftRow = (finding: DriftFinding, addresses: readonly string[] = []): DriftRow => ({
   key: JSON.stringify(finding),
   finding,
   addresses,
@@ -179,11 +179,11 @@ const rowOf = (finding: DriftFinding, addresses: readonly string[] = []): DriftR
 
 function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): readonly DriftRow[] {
   const entries = addresses.flatMap((address) =>
-    findingsOf(nodes[address]).map((finding) => ({ address, ...rowOf(finding) })),
+    listComparisonFindings(nodes[address]).map((finding) => ({ address, ...toDriftRow(finding) })),
   );
   return [...Map.groupBy(entries, ({ key }) => key).values()].flatMap((same) =>
     same[0]
-      ? rowOf(
+      ? toDriftRow(
           same[0].finding,
           same.map(({ address }) => address),
         )
@@ -202,7 +202,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
   const { folder, nodes } = state;
   if (folder.kind !== 'read') return [];
   return [
-    ...folder.mistakes.map((mistake) => rowOf({ kind: 'mistake', mistake })),
+    ...folder.mistakes.map((mistake) => toDriftRow({ kind: 'mistake', mistake })),
     ...nodeRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
     ...sharedDifferences(nodes, addresses).map(
       ({ key, difference, addresses: own }): DriftRow => ({
@@ -211,8 +211,8 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
         addresses: own,
       }),
     ),
-    ...(folder.notes ?? []).map((note) => rowOf({ kind: 'note', note })),
-    ...folder.unmatched.map((file) => rowOf({ kind: 'unmatched', file })),
+    ...(folder.notes ?? []).map((note) => toDriftRow({ kind: 'note', note })),
+    ...folder.unmatched.map((file) => toDriftRow({ kind: 'unmatched', file })),
   ];
 }
 

@@ -10,12 +10,12 @@ import {
   placeIn,
   sharedDifferences,
 } from '../../domain/drift/drift-state.ts';
-import { behindOf, effectOf, meaningOf } from '../../domain/drift/meaning.ts';
+import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { counted, someOf } from '../../domain/words.ts';
+import { counted, formatShortList } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -26,12 +26,12 @@ import { shortValues, valueLines } from '../value-lines.ts';
 import type { Report, View, ViewInput } from '../view.ts';
 import { clockTime } from '../words.ts';
 import {
-  adviceOf,
   type DriftRow,
   driftCountsText,
   driftRows,
   findingPlace,
   findingSummary,
+  getDriftAdvice,
   isOtherCluster,
 } from './drift-rows.ts';
 
@@ -163,9 +163,10 @@ function remarks({ own }: DriftInput): readonly Detail[] {
 }
 
 const maxListedFiles = 3;
-const filesText = (files: readonly string[]): string => sanitizeLine(someOf([...new Set(files)], maxListedFiles));
+const filesText = (files: readonly string[]): string =>
+  sanitizeLine(formatShortList([...new Set(files)], maxListedFiles));
 
-const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
+const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]): string =>
   filesText(
     addresses.flatMap((address) => {
       const comparison = nodes[address];
@@ -174,7 +175,7 @@ const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
   );
 
 /** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
-const placesOf = ({ nodes }: DriftState, addresses: readonly string[], one: Difference): string =>
+const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], one: Difference): string =>
   filesText(
     addresses.flatMap((address) => {
       const place = placeIn(nodes[address], one);
@@ -187,7 +188,7 @@ const valueDetail = (label: string, value: unknown): Detail =>
     ? { label, text: 'does not have it', tone: 'dim' }
     : { label, text: valueLines(value).join('\n'), kind: 'value' };
 
-const talosOf = (node: NodeRecord | undefined): string | null =>
+const getNodeTalosVersion = (node: NodeRecord | undefined): string | null =>
   node ? (lastValue(node.facts.version)?.talosVersion ?? null) : null;
 
 /** @param file - the fallback if the value's location is unknown; empty if the file is named elsewhere */
@@ -197,8 +198,8 @@ function differenceDetails(
   one: Difference,
   file: string,
 ): readonly Detail[] {
-  const place = placesOf(own, addresses, one) || file;
-  const meaning = meaningOf(one, talosOf(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
+  const place = sourceLocationsText(own, addresses, one) || file;
+  const meaning = explainDifference(one, getNodeTalosVersion(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
   return [
     valueDetail('folder', one.folder),
     valueDetail('node', one.node),
@@ -209,18 +210,20 @@ function differenceDetails(
 
 const maxListedNodeNames = 6;
 
-function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
+function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
   const { roles } = input.cluster;
   const names = addresses.map(selectNodeNames(input.cluster));
   return [
     ...(finding.kind === 'difference'
-      ? differenceDetails(input, addresses, finding.difference, filesOf(input.own, addresses))
-      : adviceOf(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
+      ? differenceDetails(input, addresses, finding.difference, comparedFilesText(input.own, addresses))
+      : getDriftAdvice(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
           ...textDetail(text),
           label: at === 0 ? 'why' : 'what to do',
         }))),
     // The names are listed here only if the table does not show them all.
-    ...(nodesText(names) === names.join(', ') ? [] : [{ label: 'nodes', text: someOf(names, maxListedNodeNames) }]),
+    ...(nodesText(names) === names.join(', ')
+      ? []
+      : [{ label: 'nodes', text: formatShortList(names, maxListedNodeNames) }]),
   ];
 }
 
@@ -256,20 +259,20 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
     ],
     words: `${names.join(' ')} ${findingSummary(finding)}`,
     ...(isDifference || names.length === 0 ? {} : { title: nodesText(names) }),
-    details: () => detailsOf(input, row),
+    details: () => driftRowDetails(input, row),
     ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'bad' : 'warning' }),
   };
 }
 
-const namesOf = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
-  someOf(addresses.map(selectNodeNames(cluster)), 30);
+const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
+  formatShortList(addresses.map(selectNodeNames(cluster)), 30);
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedRows(input: DriftInput): readonly SheetRow[] {
   const shared = sharedDifferences(input.own.nodes, input.nodes);
   return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
     const addresses = same[0]?.addresses ?? [];
-    const title = `${namesOf(input, addresses)} (${filesOf(input.own, addresses)})`;
+    const title = `${nodeNamesText(input, addresses)} (${comparedFilesText(input.own, addresses)})`;
     return [
       { key, cells: [title] },
       ...same.map(({ key: own, difference }) => ({
@@ -294,8 +297,8 @@ function differenceJson(one: Difference, talos: string | null, from: FolderPlace
     folder: folder ?? null,
     node: node ?? null,
     isSecret,
-    effect: effectOf(one, talos),
-    older: behindOf(one),
+    effect: getEffectTiming(one, talos),
+    older: findOlderSide(one),
     ...(from && { from }),
   };
 }
@@ -310,7 +313,9 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
     files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
     differences: isRead
-      ? comparison.drift.differences.map((one, index) => differenceJson(one, talosOf(node), comparison.places?.[index]))
+      ? comparison.drift.differences.map((one, index) =>
+          differenceJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
+        )
       : null,
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
     ...(isRead &&
@@ -392,7 +397,7 @@ function warnings({ own: { folder } }: DriftInput): readonly string[] {
   }
 }
 
-const clusterOf = (cluster: ClusterState): string => lastValue(cluster.clusterName) ?? cluster.context;
+const clusterNameText = (cluster: ClusterState): string => lastValue(cluster.clusterName) ?? cluster.context;
 
 /** As with `diff`, a failure to compare takes precedence over a difference. */
 function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
@@ -415,9 +420,9 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
   refresh: 'read the folder and the nodes again',
   filter: 'filter the differences by place or node',
   rows: ({ own, nodes }) => (isOtherCluster(own) ? [] : driftRows(own, nodes)),
-  keyOf: ({ key }) => key,
-  nodesOf: ({ addresses }) => addresses,
-  titleOf: ({ finding }) => sanitizeLine(findingPlace(finding)),
+  getKey: ({ key }) => key,
+  getNodes: ({ addresses }) => addresses,
+  getTitle: ({ finding }) => sanitizeLine(findingPlace(finding)),
   none: 'no differences',
   waiting,
   verdict: ({ own, nodes }) => ({
@@ -440,7 +445,7 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
     if (folder.kind !== 'read') return [];
     const given = folder.given.join(', ');
     return [
-      `${clusterOf(cluster)}, compared with ${folder.path}`,
+      `${clusterNameText(cluster)}, compared with ${folder.path}`,
       ...(given === '' ? [] : [`Not in the folder, taken from the nodes: ${given}`]),
     ];
   },
@@ -451,12 +456,12 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
     const notes = driftRows(own, nodes).flatMap(({ finding, addresses }) =>
       finding.kind === 'difference' || addresses.length === 0
         ? []
-        : [`${namesOf(input, addresses)}: ${findingSummary(finding)}`],
+        : [`${nodeNamesText(input, addresses)}: ${findingSummary(finding)}`],
     );
     return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(own, nodes)];
   },
   json: ({ own, nodes, cluster }) => ({
-    cluster: { name: clusterOf(cluster), context: cluster.context },
+    cluster: { name: clusterNameText(cluster), context: cluster.context },
     folder: folderJson(own.folder),
     nodes: nodes.flatMap((address) => {
       const node = cluster.nodes.byId[address];

@@ -1,6 +1,6 @@
 import { type Difference, type KeyStep, pathText } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { meaningOf } from '../../domain/drift/meaning.ts';
+import { explainDifference } from '../../domain/drift/meaning.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { ConfigurationText } from '../../domain/tabs/secrets.ts';
@@ -17,22 +17,22 @@ import { yamlRows } from './yaml-rows.ts';
 type Marks = ReadonlyMap<number, readonly Difference[]>;
 
 /** The text is parsed only once, however often it is marked. */
-const finderOf = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
+const getLineFinder = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
 
 /** A list entry is matched by its value, or else by the field that identifies it. */
-function stepOf(step: KeyStep, isLast: boolean, node: unknown): string | { readonly text: string } {
+function toFinderStep(step: KeyStep, isLast: boolean, node: unknown): string | { readonly text: string } {
   if (typeof step === 'string') return step;
   return { text: isLast && typeof node !== 'object' ? String(node) : step.label };
 }
 
 /** A setting that is missing on the node has no line, so its difference goes on its parent's line. */
-function marksOf(lines: readonly string[], differences: readonly Difference[]): Marks {
+function groupDifferencesByLine(lines: readonly string[], differences: readonly Difference[]): Marks {
   const located = differences.flatMap((difference) => {
     const { kind, path, node } = difference;
     if (kind === 'running') return [];
     const there = node === undefined ? path.slice(0, -1) : path;
-    const steps = there.map((step, at) => stepOf(step, at === there.length - 1, node));
-    const line = finderOf(lines)(difference, steps);
+    const steps = there.map((step, at) => toFinderStep(step, at === there.length - 1, node));
+    const line = getLineFinder(lines)(difference, steps);
     return line === null ? [] : [{ line, difference }];
   });
   return new Map(
@@ -65,7 +65,7 @@ function markDetails(differences: readonly Difference[], talosVersion: string | 
           : `${pathText(difference.path)}: ${valueText(difference.folder)}`,
       tone: 'warning',
     },
-    { label: 'meaning', text: meaningOf(difference, talosVersion).join('; ') },
+    { label: 'meaning', text: explainDifference(difference, talosVersion).join('; ') },
   ]);
 }
 
@@ -108,7 +108,7 @@ function shownLines({ choices, read }: TabInput): readonly string[] {
   return choices.configuration.showsSecrets ? configuration.whole : (configuration.hidden ?? []);
 }
 
-function notesOf(configuration: ConfigurationText | null, isShown: boolean): readonly Detail[] {
+function getSecretsNotes(configuration: ConfigurationText | null, isShown: boolean): readonly Detail[] {
   if (configuration === null) return [];
   if (isShown) return [secretsShown];
   return [configuration.hidden === null ? notReadable : secretsHidden];
@@ -117,7 +117,7 @@ function notesOf(configuration: ConfigurationText | null, isShown: boolean): rea
 /** No lines are marked if a configuration is pending, because the comparison then uses the pending one. */
 function marksOfTab({ comparison }: TabInput, lines: readonly string[]): Marks {
   if (comparison?.kind !== 'compared' || comparison.drift.pending !== null) return new Map();
-  return marksOf(lines, comparison.drift.differences);
+  return groupDifferencesByLine(lines, comparison.drift.differences);
 }
 
 function marked(row: SheetRow, differences: readonly Difference[], talosVersion: string | null): SheetRow {
@@ -157,7 +157,7 @@ export const configurationTab: TabDefinition = {
           none: 'hidden, because its secrets cannot be found',
         },
       ],
-      notes: notesOf(configuration, choices.configuration.showsSecrets),
+      notes: getSecretsNotes(configuration, choices.configuration.showsSecrets),
     };
   },
   json(input) {

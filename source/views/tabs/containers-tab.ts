@@ -1,6 +1,6 @@
 import { bytesText } from '../../domain/bytes.ts';
-import { kubernetesNameOf } from '../../domain/kubernetes-nodes.ts';
-import { errorOf, lastValue, loading } from '../../domain/loaded.ts';
+import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
+import { getLoadError, lastValue, loading } from '../../domain/loaded.ts';
 import { containerParts } from '../../domain/logs/source.ts';
 import { roleOfNode } from '../../domain/node.ts';
 import {
@@ -18,12 +18,12 @@ import {
   nodePods,
   type PodSort,
   podUses,
-  totalOf,
+  sumContainerReports,
 } from '../../domain/tabs/pods.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { cpuColumn, cpuUseText, twoOf, unknown } from '../words.ts';
+import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
@@ -50,8 +50,8 @@ interface Uses {
   readonly shares: ReadonlyMap<string, number>;
 }
 
-function usesOf(reading: PartReading<readonly ContainerUse[]>): Uses {
-  const two = twoOf(reading);
+function buildUsageIndex(reading: PartReading<readonly ContainerUse[]>): Uses {
+  const two = getLastTwoReadings(reading);
   return {
     byId: new Map((lastValue(reading.loaded) ?? []).map((use) => [use.id, use])),
     shares: two === null ? new Map() : containerShares(two),
@@ -70,13 +70,13 @@ interface Figures {
   readonly memoryBytes?: number;
 }
 
-const figuresOf = (id: string, { byId, shares }: Uses): Figures => ({
+const getUsageFigures = (id: string, { byId, shares }: Uses): Figures => ({
   ...byId.get(id),
   cpuPercent: shares.get(id),
 });
 
 /** @param problem - the reason that the container does not work although it is listed as running */
-function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
+function containerRow(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
   const { id, name, isInPod, status, pid, namespace } = container;
   // A pod's own image is only the placeholder that holds its namespaces.
   const isPod = kind === 'pod' && !isInPod;
@@ -110,7 +110,7 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
 }
 
 function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
-  const { restarts, lastEnd, memoryLimitBytes, cpuLimitCores } = totalOf(containers);
+  const { restarts, lastEnd, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
   const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
   const wasKilled = lastEnd === 'OOMKilled';
   const isKnown = containers.length > 0;
@@ -135,7 +135,7 @@ function withReport(row: SheetRow, containers: readonly ContainerReport[], messa
 /** `hasReports` is true if Kubernetes was read, which adds the columns for limits and restarts. */
 function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boolean): readonly SheetRow[] {
   const reports = report?.containers ?? [];
-  const { waiting } = totalOf(reports);
+  const { waiting } = sumContainerReports(reports);
   if (rows.length === 0) {
     const cells = [id, `▲ ${waiting ?? 'Pending'}`, unknown, unknown, unknown, ''];
     const details = () => [{ label: 'status', text: 'never started: it has no sandbox on this node' }];
@@ -144,7 +144,9 @@ function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boo
   const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
   return rows.map((one) => {
     const { container } = containerParts(one.id);
-    const row = one.isInPod ? rowOf(one, 'pod', figuresOf(one.id, uses)) : rowOf(one, 'pod', use ?? {}, problem);
+    const row = one.isInPod
+      ? containerRow(one, 'pod', getUsageFigures(one.id, uses))
+      : containerRow(one, 'pod', use ?? {}, problem);
     if (!hasReports) return row;
     const own = reports.filter(({ name }) => container === null || name === container);
     return withReport(row, own, container === null ? report?.message : '');
@@ -180,7 +182,7 @@ const staticPodColumns: readonly SheetColumn[] = [
 ];
 
 /** A list that has not been read is null, and is left out of the summary. */
-function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSort): string {
+function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSort): string {
   const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
   const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isRunning(one)).length;
   const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
@@ -203,9 +205,9 @@ export const containersTab: TabDefinition = {
     const reportedTalos = lastValue(read('talosContainers').loaded);
     const [pods, own] = [reportedPods ?? [], reportedTalos ?? []];
     const staticPods = lastValue(read('staticPods').loaded) ?? [];
-    const [uses, ownUses] = [usesOf(read('podStats')), usesOf(read('talosStats'))];
+    const [uses, ownUses] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
     const { podReports = loading } = cluster;
-    const reports = (lastValue(podReports) ?? []).filter((one) => one.node === kubernetesNameOf(node));
+    const reports = (lastValue(podReports) ?? []).filter((one) => one.node === getKubernetesName(node));
     const hasReports = lastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
@@ -231,14 +233,14 @@ export const containersTab: TabDefinition = {
         key: 'talos',
         title: 'Talos containers',
         columns: [...containerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
-        rows: own.map((one) => rowOf(one, 'talos', figuresOf(one.id, ownUses))),
+        rows: own.map((one) => containerRow(one, 'talos', getUsageFigures(one.id, ownUses))),
         from: [wantedKey('talosContainers'), wantedKey('talosStats')],
         none: 'no Talos containers',
       },
     ];
-    const failure = errorOf(podReports);
+    const failure = getLoadError(podReports);
     const text = `Restarts, limits and pending pods are ${hasReports ? 'outdated' : 'missing'}: ${failure?.message}`;
     const notes = failure ? [{ label: null, text, tone: 'dim' as const }] : [];
-    return { summary: summaryOf(reportedPods && all, reportedTalos, sort), sections, notes };
+    return { summary: summaryText(reportedPods && all, reportedTalos, sort), sections, notes };
   },
 };

@@ -5,16 +5,16 @@ import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts'
 import {
   buildCheckIfFound,
   byGravity,
-  commandsOf,
+  collectFindings,
   evidenceFor,
-  findingsOf,
-  readerOf,
+  formatReadCommand,
+  listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
-import { gravestSign, signOf } from '../finding-signs.ts';
+import { getFindingStyle, gravestSign } from '../finding-signs.ts';
 import type { Detail, Opens, SheetRow } from '../sheet.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
@@ -34,9 +34,9 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
 ];
 
 /** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
-function checksOf(input: TabInput): readonly DoctorCheck[] {
+function listAllChecks(input: TabInput): readonly DoctorCheck[] {
   const checks = ownChecks(input);
-  const known = new Set(findingsOf(checks).map(({ key }) => key));
+  const known = new Set(collectFindings(checks).map(({ key }) => key));
   const findings = selectProblems(input.cluster).filter(
     ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',
   );
@@ -53,8 +53,8 @@ const supersedingKeyByKey: Readonly<Record<string, string>> = {
 };
 
 /** The most severe problems come first. */
-function problemsOf(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
-  const all = findingsOf(checks);
+function listDistinctProblems(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
+  const all = collectFindings(checks);
   const keys = new Set(all.map(({ key }) => key));
   return all.filter(({ key }) => !keys.has(supersedingKeyByKey[key] ?? '')).toSorted(byGravity);
 }
@@ -68,7 +68,7 @@ function opensText(opens: Opens): string {
 /** Shows a finding's remedy and evidence. Commands are not wrapped, so that they can be copied. */
 export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, now: number): readonly Detail[] => [
   { label: 'what to do', text: next },
-  ...commandsOf({ run }).map(
+  ...listRemedyCommands({ run }).map(
     (text, at): Detail => ({
       label: at === 0 ? 'command' : '',
       text,
@@ -79,12 +79,12 @@ export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, 
   ...evidenceFor(finding),
   ...(finding.command === undefined
     ? []
-    : [{ label: 'read from', text: readerOf(finding) ?? '', kind: 'value' } as const]),
+    : [{ label: 'read from', text: formatReadCommand(finding) ?? '', kind: 'value' } as const]),
 ];
 
 function findingRow(found: DoctorFinding, now: number): SheetRow {
   const { key, text, opens, command } = found;
-  const { glyph, tone } = signOf(found);
+  const { glyph, tone } = getFindingStyle(found);
   return {
     key: `problem:${key}`,
     cells: [`${glyph} ${text}`, opensText(opens), commandText(command)],
@@ -97,7 +97,7 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
 type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
 
 /** Describes the result of a check, or the reason that it has none. */
-function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
+function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
   if (wrong > 0) return { ...gravestSign(findings), text: `${counted(wrong, 'problem')}${age}` };
@@ -115,7 +115,7 @@ function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput
 
 function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   const { name, command } = check;
-  const { glyph, text: result, tone } = resultOf(check, input);
+  const { glyph, text: result, tone } = describeCheckResult(check, input);
   const text = `${glyph} ${result}`;
   return {
     key: `check:${name}`,
@@ -128,7 +128,7 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
         : [
             {
               label: 'read from',
-              text: readerOf({ command, node: input.node.address }) ?? '',
+              text: formatReadCommand({ command, node: input.node.address }) ?? '',
               kind: 'value',
             } as const,
           ]),
@@ -139,7 +139,7 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
 const nothing = 'no problems found';
 
 /** Gives the number of problems, and of checks that are still running or could not run. */
-function verdictOf(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
+function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
   const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
   const count = (wanted: DoctorCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
   const all = counted(checks.length, 'check');
@@ -159,9 +159,9 @@ export const diagnosticsTab: TabDefinition = {
   parts: () => parts.map((part) => want(part)),
   live: () => [['get', 'machinestatus'], ['service'], ['get', 'nodestatus'], ['etcd', 'status'], ['memory']],
   sheet(input) {
-    const checks = checksOf(input);
-    const found = problemsOf(checks);
-    const verdict = verdictOf(checks, found);
+    const checks = listAllChecks(input);
+    const found = listDistinctProblems(checks);
+    const verdict = summaryText(checks, found);
     return {
       summary: verdict,
       sections: [
@@ -194,9 +194,9 @@ export const diagnosticsTab: TabDefinition = {
     };
   },
   json(input) {
-    const checks = checksOf(input);
+    const checks = listAllChecks(input);
     return {
-      problems: problemsOf(checks).map(({ key, gravity, text, next, command, evidence = [] }) => ({
+      problems: listDistinctProblems(checks).map(({ key, gravity, text, next, command, evidence = [] }) => ({
         id: key,
         gravity,
         text,
@@ -207,7 +207,7 @@ export const diagnosticsTab: TabDefinition = {
       checks: checks.map((check) => ({
         name: check.name,
         state: check.state,
-        result: resultOf(check, input).text,
+        result: describeCheckResult(check, input).text,
         readFrom: check.command,
       })),
     };

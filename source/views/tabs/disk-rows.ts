@@ -138,7 +138,7 @@ function volumeRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRo
 }
 
 /** A disk's row opens its fullest file system, because users want to look into that one. */
-function fullestOf(volumes: readonly DiskVolume[]): FileSystem | null {
+function findFullestFileSystem(volumes: readonly DiskVolume[]): FileSystem | null {
   const mounted = volumes.flatMap(({ fileSystem }) => fileSystem ?? []);
   return mounted.toSorted((a, b) => (b.usedPercent ?? 0) - (a.usedPercent ?? 0))[0] ?? null;
 }
@@ -153,7 +153,7 @@ export function diskRows(disks: readonly DiskView[], noVolumesReason: string): r
         key: `disk ${path}`,
         cells: [id, sizeText(bytes), '', typeText(disk), model ?? unknown, ''],
         tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
-        ...mountPath(fullestOf(on)),
+        ...mountPath(findFullestFileSystem(on)),
         details: () => diskDetails(disk, noVolumesReason),
       },
       ...on.map((volume, at) => volumeRow(volume, disk, at === on.length - 1)),
@@ -185,7 +185,7 @@ export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲
 export const volumeProblemTone = (volume: VolumeStatus): 'bad' | 'warning' =>
   volumeProblemGlyph(volume) === '✖' ? 'bad' : 'warning';
 
-function detailsOf(volume: VolumeStatus): readonly Detail[] {
+function volumeStatusDetails(volume: VolumeStatus): readonly Detail[] {
   const { name, phase, type, path, device, bytes, error } = volume;
   const size = bytes === null ? '' : `, ${sizeText(bytes)}`;
   return [
@@ -198,7 +198,7 @@ function detailsOf(volume: VolumeStatus): readonly Detail[] {
   ];
 }
 
-function rowOf(volume: VolumeStatus): SheetRow {
+function volumeStatusRow(volume: VolumeStatus): SheetRow {
   const { name, phase, type, path, bytes, error } = volume;
   const isWell = !isTroubled(volume);
   return {
@@ -212,12 +212,12 @@ function rowOf(volume: VolumeStatus): SheetRow {
       error ?? path ?? unknown,
     ],
     ...(isWell ? {} : { tone: volumeProblemTone(volume) }),
-    details: () => detailsOf(volume),
+    details: () => volumeStatusDetails(volume),
   };
 }
 
 /** Volumes with problems come first, then volumes on a disk, then directories. */
 export function volumeRows(volumes: readonly VolumeStatus[]): readonly SheetRow[] {
   const rank = (volume: VolumeStatus): number => (isTroubled(volume) ? 0 : volume.path === null ? 2 : 1);
-  return volumes.toSorted((a, b) => rank(a) - rank(b)).map(rowOf);
+  return volumes.toSorted((a, b) => rank(a) - rank(b)).map(volumeStatusRow);
 }

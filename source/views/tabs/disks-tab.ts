@@ -1,5 +1,5 @@
 import { type DiskView, isNeverThere, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
-import { type FileSystem, fileSystemsOf, getFullnessExemption } from '../../domain/file-systems.ts';
+import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/file-systems.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
@@ -37,7 +37,7 @@ const unassessedReasonTexts = {
   overlay: 'An overlay shares the space of the file system below it.',
 } as const;
 
-function rowOf(fileSystem: FileSystem): SheetRow {
+function mountRow(fileSystem: FileSystem): SheetRow {
   const { device, places, totalBytes, availableBytes, fullness } = fileSystem;
   const reason = getFullnessExemption(fileSystem);
   const tone = fullness !== null ? marksOfFullness[fullness].tone : reason === null ? null : 'dim';
@@ -56,7 +56,7 @@ function rowOf(fileSystem: FileSystem): SheetRow {
   };
 }
 
-const mountRows = (fileSystems: readonly FileSystem[]): readonly SheetRow[] => fileSystems.map(rowOf);
+const mountRows = (fileSystems: readonly FileSystem[]): readonly SheetRow[] => fileSystems.map(mountRow);
 
 interface StorageData {
   /** Each list is null if the node has not reported it. */
@@ -71,7 +71,7 @@ function getStorageData({ read, node }: TabInput): StorageData {
   const disks = lastValue(read('disks').loaded) ?? table?.disks ?? null;
   const volumes =
     lastValue(read('volumes').loaded)?.filter((one) => !(isTroubled(one) && isNeverThere(node, one))) ?? null;
-  const fileSystems = mounts && fileSystemsOf(mounts);
+  const fileSystems = mounts && listFileSystems(mounts);
   const systemDisk = lastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;
   const partitions = lastValue(read('partitions').loaded);
   const health = lastValue(read('diskHealth').loaded);
@@ -95,7 +95,7 @@ function diskParts(node: NodeRecord | null): readonly WantedPart[] {
 }
 
 /** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
-function summaryOf({ disks, fileSystems }: StorageData): string {
+function summaryText({ disks, fileSystems }: StorageData): string {
   // Skip composed devices, which have no space of their own, and drives without a medium.
   const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
   const total = real.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -133,7 +133,7 @@ function volumeProblemNote(volume: VolumeStatus): Detail {
 }
 
 /** Warns about failing disks, file systems that are filling up, and volumes that are not ready. */
-function notesOf({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
+function storageProblemNotes({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
   const troubled = (volumes ?? []).filter(isTroubled).map(volumeProblemNote);
@@ -153,7 +153,7 @@ const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
   none: 'no volumes',
 });
 
-function sectionsOf({ disks, volumes, fileSystems }: StorageData, { node, read }: TabInput): readonly Section[] {
+function buildSections({ disks, volumes, fileSystems }: StorageData, { node, read }: TabInput): readonly Section[] {
   const parts = diskParts(node);
   const noVolumesReason =
     parts === asTable
@@ -186,7 +186,11 @@ export const disksTab: TabDefinition = {
   parts: (_, node) => [want('mounts'), ...diskParts(node)],
   sheet(input) {
     const storage = getStorageData(input);
-    return { summary: summaryOf(storage), sections: sectionsOf(storage, input), notes: notesOf(storage) };
+    return {
+      summary: summaryText(storage),
+      sections: buildSections(storage, input),
+      notes: storageProblemNotes(storage),
+    };
   },
   json(input) {
     const { disks, volumes, fileSystems } = getStorageData(input);

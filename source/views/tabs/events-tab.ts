@@ -1,4 +1,4 @@
-import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, isNotAllowed, lastValue } from '../../domain/loaded.ts';
 import { eventKind, eventWeight, type MachineEvent } from '../../domain/tabs/events.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
 import { momentText } from '../words.ts';
@@ -14,7 +14,7 @@ const columns: readonly SheetColumn[] = [
 
 const glyphs = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
 
-function rowOf(event: MachineEvent, now: number): SheetRow {
+function eventRow(event: MachineEvent, now: number): SheetRow {
   const { id, at, kind, subject, message } = event;
   const weight = eventWeight(event);
   return {
@@ -39,14 +39,14 @@ export const eventsTab: TabDefinition = {
     const reported = lastValue(loaded);
     const events = reported?.events ?? [];
     // Without permission there is no retry, and the empty table already says why.
-    const isBroken = errorOf(loaded) !== null && !isNotAllowed(loaded);
+    const isBroken = getLoadError(loaded) !== null && !isNotAllowed(loaded);
     return {
       summary: `${reported === null ? '' : `${events.length} `}events, newest first`,
       sections: [
         {
           key: 'events',
           columns,
-          rows: events.map((event) => rowOf(event, now)).toReversed(),
+          rows: events.map((event) => eventRow(event, now)).toReversed(),
           from: [wantedKey('events')],
           none: reported?.notUnderstood
             ? `talosctl printed unreadable output: ${reported.notUnderstood}`

@@ -1,6 +1,7 @@
 import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import {
+  extractFolderUsage,
   type FileEntry,
   type FileKind,
   type FolderUsage,
@@ -9,7 +10,6 @@ import {
   pathIn,
   type SizedEntry,
   sortEntries,
-  usageOf,
 } from '../../domain/tabs/files.ts';
 import type { Detail } from '../sheet.ts';
 import { clockTime, formatLocalDate, unknown } from '../words.ts';
@@ -89,7 +89,7 @@ export function entryDetails(
 export function shownUsage({ choices, read }: TabInput, path = choices.files.path): FolderUsage | null {
   const measured = choices.files.measured ?? choices.files.path;
   const usage = lastValue(read('usage', [measured]).loaded);
-  return usage && usageOf(usage, measured, path);
+  return usage && extractFolderUsage(usage, measured, path);
 }
 
 /** Returns the current directory's entries, sorted. In usage mode, directories have their total size. */

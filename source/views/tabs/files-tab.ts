@@ -1,11 +1,11 @@
 import { bytesText } from '../../domain/bytes.ts';
-import { fileSystemsOf, type Mount } from '../../domain/file-systems.ts';
+import { listFileSystems, type Mount } from '../../domain/file-systems.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import {
   type FileEntry,
   type FileSort,
   type FolderUsage,
-  mountOf,
+  findMountForPath,
   pathIn,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
@@ -36,7 +36,7 @@ function filesJson(input: TabInput): unknown {
   const isRead = lastValue(read('list', [path]).loaded) !== null;
   const listing = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
   if (mode === 'list') return listing;
-  const disk = mountOf(path, lastValue(read('mounts').loaded) ?? []);
+  const disk = findMountForPath(path, lastValue(read('mounts').loaded) ?? []);
   return { ...listing, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
 }
 
@@ -87,7 +87,7 @@ function folderSheet(input: TabInput): Sheet {
   const folder = lastValue(read('list', [path]).loaded);
   const entries = folder?.entries ?? [];
   // If the path is not a directory, its only entry is the path itself.
-  const pathOf = ({ name }: FileEntry): string => (folder?.isFolder === false ? path : pathIn(path, name));
+  const getEntryPath = ({ name }: FileEntry): string => (folder?.isFolder === false ? path : pathIn(path, name));
   const words =
     folder === null
       ? [path]
@@ -100,7 +100,7 @@ function folderSheet(input: TabInput): Sheet {
       {
         key: 'folder',
         columns: folderColumns,
-        rows: sizedEntries(input).map((one, at) => folderRow(pathOf(one.entry), one, at)),
+        rows: sizedEntries(input).map((one, at) => folderRow(getEntryPath(one.entry), one, at)),
         from: [wantedKey('list', path)],
         none: 'the directory is empty',
       },
@@ -119,7 +119,7 @@ const usageColumns: readonly SheetColumn[] = [
 
 const barWidth = 12;
 
-const percentOf = (part: number | null, whole: number | null | undefined): number | null =>
+const toPercent = (part: number | null, whole: number | null | undefined): number | null =>
   part === null || !whole ? null : (100 * part) / whole;
 
 const percentText = (percent: number | null): string => (percent === null ? unknown : `${percent.toFixed(1)} %`);
@@ -149,7 +149,7 @@ function insideDetails(input: TabInput, path: string): readonly Detail[] {
 }
 
 function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { usage, mount }: Shown): SheetRow {
-  const share = percentOf(bytes, usage?.totalBytes);
+  const share = toPercent(bytes, usage?.totalBytes);
   const isFolder = entry.kind === 'folder';
   const path = pathIn(input.choices.files.path, entry.name);
   return {
@@ -159,7 +159,7 @@ function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { u
       bytes !== null ? bytesText(bytes) : isFolder && usage === null ? '…' : unknown,
       percentText(share),
       bar(share),
-      percentText(percentOf(bytes, mount?.totalBytes)),
+      percentText(toPercent(bytes, mount?.totalBytes)),
     ],
     details: () => entryDetails(path, entry, bytes, isFolder ? insideDetails(input, path) : []),
   };
@@ -167,7 +167,7 @@ function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { u
 
 /** Shows how full the directory's file system is. */
 function mountNote(mount: Mount | null): readonly Detail[] {
-  const [fileSystem] = mount ? fileSystemsOf([mount]) : [];
+  const [fileSystem] = mount ? listFileSystems([mount]) : [];
   const { totalBytes, availableBytes, usedPercent, fullness } = fileSystem ?? {};
   if (!totalBytes || typeof availableBytes !== 'number' || typeof usedPercent !== 'number') return [];
   const taken = `${mount?.place}: ${percentText(usedPercent)} of ${bytesText(totalBytes)} used`;
@@ -195,7 +195,7 @@ function usageSheet(input: TabInput): Sheet {
   const { read, choices } = input;
   const { path, sort, measured } = choices.files;
   const usage = shownUsage(input);
-  const mount = mountOf(path, lastValue(read('mounts').loaded) ?? []);
+  const mount = findMountForPath(path, lastValue(read('mounts').loaded) ?? []);
   const total = usage?.totalBytes ?? null;
   const words = [path, ...(total === null ? [] : [`${bytesText(total)} total`]), sortLabels[sort]];
   return {
@@ -219,7 +219,7 @@ const confirmSecretFileNote = (path: string): Detail => ({
   tone: 'warning',
 });
 
-function partsOf({ files: { path, mode, measured } }: TabChoices): readonly WantedPart[] {
+function listRequiredParts({ files: { path, mode, measured } }: TabChoices): readonly WantedPart[] {
   if (mode === 'list') return [want('list', path)];
   return [want('usage', measured ?? path), want('list', path), want('mounts')];
 }
@@ -234,9 +234,9 @@ function makeSheet(input: TabInput): Sheet {
 let made: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
 
 /** A directory may have 20,000 entries, so the sheet is rebuilt only if its own data changes. */
-function sheetOf(input: TabInput): Sheet {
+function getCachedSheet(input: TabInput): Sheet {
   const { choices, read } = input;
-  const of = [choices.files, ...partsOf(choices).map(({ part, words }) => read(part, words).loaded)];
+  const of = [choices.files, ...listRequiredParts(choices).map(({ part, words }) => read(part, words).loaded)];
   if (made?.of.length !== of.length || !made.of.every((one, at) => one === of[at])) {
     made = { of, sheet: makeSheet(input) };
   }
@@ -246,7 +246,7 @@ function sheetOf(input: TabInput): Sheet {
 export const filesTab: TabDefinition = {
   // The tab does not poll, because navigating reads again anyway and calculating disk usage is expensive.
   everyMs: null,
-  parts: partsOf,
-  sheet: sheetOf,
+  parts: listRequiredParts,
+  sheet: getCachedSheet,
   json: filesJson,
 };

@@ -1,6 +1,6 @@
 import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { type Image, type ImageSort, imagesOf, nameOf, sortImages } from '../../domain/tabs/containers.ts';
+import { getImageName, groupImages, type Image, type ImageSort, sortImages } from '../../domain/tabs/containers.ts';
 import { counted } from '../../domain/words.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
 import { formatLocalDate, shortHashes, unknown } from '../words.ts';
@@ -22,7 +22,7 @@ const namespaces = {
 
 const sortLabels: Readonly<Record<ImageSort, string>> = { size: 'largest first', name: 'by name' };
 
-function detailsOf(image: Image): readonly Detail[] {
+function imageDetails(image: Image): readonly Detail[] {
   const { names, digest, bytes, createdAt, labels, usedBy } = image;
   return [
     ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
@@ -34,18 +34,18 @@ function detailsOf(image: Image): readonly Detail[] {
   ];
 }
 
-function rowOf(image: Image): SheetRow {
+function imageRow(image: Image): SheetRow {
   const { names, digest, bytes, createdAt, usedBy } = image;
   return {
-    key: digest || nameOf(image),
+    key: digest || getImageName(image),
     cells: [
-      shortHashes(nameOf(image)),
+      shortHashes(getImageName(image)),
       bytes === null ? unknown : bytesText(bytes),
       usedBy.length === 0 ? '' : String(usedBy.length),
       formatLocalDate(createdAt),
     ],
     words: [...names, digest].join(' '),
-    details: () => detailsOf(image),
+    details: () => imageDetails(image),
   };
 }
 
@@ -53,10 +53,10 @@ function getSortedImages({ read, choices }: TabInput): readonly Image[] | null {
   const { namespace, sort } = choices.images;
   const listed = lastValue(read('images', [namespace]).loaded);
   const containers = lastValue(read(namespaces[namespace].containers).loaded) ?? [];
-  return listed && sortImages(imagesOf(listed, containers), sort);
+  return listed && sortImages(groupImages(listed, containers), sort);
 }
 
-function summaryOf(images: readonly Image[] | null, { namespace, sort }: TabChoices['images']): string {
+function summaryText(images: readonly Image[] | null, { namespace, sort }: TabChoices['images']): string {
   const { of } = namespaces[namespace];
   if (images === null) return `images of ${of}, ${sortLabels[sort]}`;
   const total = images.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -73,11 +73,11 @@ export const imagesTab: TabDefinition = {
     const section = {
       key: 'images',
       columns,
-      rows: (sortedImages ?? []).map(rowOf),
+      rows: (sortedImages ?? []).map(imageRow),
       from: [wantedKey('images', chosen.namespace)],
       none: 'no images',
     };
-    return { summary: summaryOf(sortedImages, chosen), sections: [section], notes: [] };
+    return { summary: summaryText(sortedImages, chosen), sections: [section], notes: [] };
   },
   json: (input) => ({
     namespace: input.choices.images.namespace,

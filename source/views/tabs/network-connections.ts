@@ -31,16 +31,16 @@ export const statesText = (connections: readonly Connection[]): string =>
 const endText = ({ address, port }: Endpoint): string => `${address}:${port ?? '*'}`;
 const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
 
-const programsOf = (connections: readonly Connection[]): readonly string[] => [
+const listProgramNames = (connections: readonly Connection[]): readonly string[] => [
   ...new Set(connections.flatMap(({ program }) => (program === null ? [] : [program.name]))),
 ];
 
 /** Maps an address to its node's name if the address belongs to the cluster. */
 type Naming = (address: string) => string;
 
-function namingOf({ cluster, node }: TabInput): Naming {
-  const nameOf = selectNodeNames(cluster);
-  return (address) => (isLoopback(address) || address === node.address ? 'this node' : nameOf(address));
+function createNameResolver({ cluster, node }: TabInput): Naming {
+  const getNodeName = selectNodeNames(cluster);
+  return (address) => (isLoopback(address) || address === node.address ? 'this node' : getNodeName(address));
 }
 
 const unansweredText = ({ unanswered }: ConnectionGroup): string =>
@@ -60,7 +60,7 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
 }
 
 function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, naming: Naming): readonly Detail[] {
-  const programs = programsOf([...listeners, ...connections]);
+  const programs = listProgramNames([...listeners, ...connections]);
   const silent = peersText(connections.filter(isUnanswered), naming);
   const facts: readonly Detail[] = [
     { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${silent}`, tone: 'warning' },
@@ -74,12 +74,12 @@ function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, n
 const purposeText = ({ purpose, protocol, port }: ServedPort): string =>
   purpose ?? `${protocol} ${port ?? 'without a port'}`;
 
-const toneOf = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { tone: 'warning' as const });
+const getToneProps = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { tone: 'warning' as const });
 
 const portText = ({ protocol, port }: ServedPort): string => `${protocol} ${port ?? '*'}`;
 
 /** Lists the connected machines. For a port without connections, it shows whether the port is local only. */
-function peersOf({ connections, listeners }: PortGroup, names: readonly string[]): string {
+function peersCell({ connections, listeners }: PortGroup, names: readonly string[]): string {
   if (connections.length > 0) return listed(names);
   return listeners.every(({ local }) => isLoopback(local.address)) ? 'local only' : 'nobody';
 }
@@ -97,11 +97,11 @@ function portRow(group: PortGroup, naming: Naming): SheetRow {
       way,
       String(connections.length),
       purpose ?? unknown,
-      `${unansweredText(group)}${peersOf(group, names)}`,
-      programsOf([...listeners, ...connections]).join(', ') || unknown,
+      `${unansweredText(group)}${peersCell(group, names)}`,
+      listProgramNames([...listeners, ...connections]).join(', ') || unknown,
     ],
     words: [...addresses, ...names].join(' '),
-    ...toneOf(group),
+    ...getToneProps(group),
     details: () => [
       { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${who}` },
       ...(connections.length === 0 ? [] : [{ label: 'with', text: peersText(connections, naming) }]),
@@ -121,10 +121,10 @@ function peerRow(group: PeerGroup, naming: Naming): SheetRow {
       String(connections.length),
       `${unansweredText(group)}${[...new Set(ports.map(purposeText))].join(' · ')}`,
       statesText(connections),
-      programsOf(connections).join(', ') || unknown,
+      listProgramNames(connections).join(', ') || unknown,
     ],
     words: ports.map(portText).join(' '),
-    ...toneOf(group),
+    ...getToneProps(group),
     details: () => [
       { label: 'machine', text: machine },
       { label: 'ports', text: ports.map((port) => `${port.way} ${portText(port)}`).join(', ') },
@@ -196,7 +196,7 @@ export const connectionParts = (choice: Choice): readonly WantedPart[] => [
 ];
 
 /** Returns the connections without their programs until the programs are known. */
-export function connectionsOf({ read, choices }: TabInput): readonly Connection[] {
+export function getConnections({ read, choices }: TabInput): readonly Connection[] {
   const items = lastValue(read('connections', getNetstatArgs(choices.network)).loaded);
   return items ?? lastValue(read('connections').loaded) ?? [];
 }
@@ -238,10 +238,10 @@ const titles: Readonly<Record<Choice['connections'], string>> = {
   each: 'Connections',
 };
 
-function rowsOf(input: TabInput): readonly SheetRow[] {
-  const connections = connectionsOf(input);
+function sectionRows(input: TabInput): readonly SheetRow[] {
+  const connections = getConnections(input);
   const kind = input.choices.network.connections;
-  const naming = namingOf(input);
+  const naming = createNameResolver(input);
   if (kind === 'each') return connectionRows(sortConnections(connections), naming);
   return kind === 'port'
     ? groupByPort(connections).map((group) => portRow(group, naming))
@@ -256,7 +256,7 @@ export function connectionsSection(input: TabInput): Section {
     key: 'connections',
     title: titles[network.connections],
     columns: shown,
-    rows: rowsOf(input).map((row) => ({ ...row, cells: row.cells.slice(0, shown.length) })),
+    rows: sectionRows(input).map((row) => ({ ...row, cells: row.cells.slice(0, shown.length) })),
     from: connectionParts(network).map(({ part, words }) => wantedKey(part, ...words)),
     none: 'no connections',
   };

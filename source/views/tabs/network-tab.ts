@@ -1,13 +1,13 @@
 import type { LinkAddress } from '../../domain/address.ts';
 import { bytesText } from '../../domain/bytes.ts';
-import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import { userKey as keyNow } from '../../domain/own-keys.ts';
 import type { DeviceCounters, DeviceRate, Link, Neighbor, PlacedLink, Route } from '../../domain/tabs/network.ts';
 import {
+  countDeviceDrops,
+  countDeviceErrors,
   deviceRates,
-  dropsOf,
-  errorsOf,
   isLinkUp,
   isVirtualLink,
   placeLinks,
@@ -18,7 +18,7 @@ import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { explainMissingValue, linkStateText, rateText, speedText, unknown } from '../words.ts';
-import { connectionParts, connectionsOf, connectionsSection, statesText } from './network-connections.ts';
+import { connectionParts, connectionsSection, getConnections, statesText } from './network-connections.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
@@ -49,9 +49,9 @@ function countText(all: number | undefined, added: number | null | undefined): s
   return added ? `▲ +${added} of ${all}` : String(all);
 }
 
-const kindOf = ({ kind, product, driver, type }: Link): string => product ?? (kind || (driver ?? type));
+const linkKindText = ({ kind, product, driver, type }: Link): string => product ?? (kind || (driver ?? type));
 
-const partsOf = (link: Link, all: readonly Link[]): readonly string[] =>
+const listMemberLinks = (link: Link, all: readonly Link[]): readonly string[] =>
   all.filter(({ masterIndex }) => masterIndex !== null && masterIndex === link.index).map(({ name }) => name);
 
 function movedDetails({ counters, rate }: Moved): readonly Detail[] {
@@ -71,15 +71,15 @@ function neighborText({ name, port, vlans }: Neighbor): string {
   return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
 }
 
-function detailsOf(link: Link, all: readonly Link[], moved: Moved): readonly Detail[] {
+function linkDetails(link: Link, all: readonly Link[], moved: Moved): readonly Detail[] {
   const { operationalState, hasCarrier, duplex, mtu, mac, driver, masterIndex } = link;
   const master = all.find(({ index }) => masterIndex !== null && index === masterIndex);
-  const parts = partsOf(link, all);
+  const parts = listMemberLinks(link, all);
   const carrier = hasCarrier === null ? '' : `, ${hasCarrier ? 'carrier' : 'no carrier'}`;
   const speed = speedText(link);
   const phrases = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
   return [
-    { label: 'kind', text: [kindOf(link), driver].filter(Boolean).join(', driver ') },
+    { label: 'kind', text: [linkKindText(link), driver].filter(Boolean).join(', driver ') },
     {
       label: 'state',
       text: `${operationalState || 'unknown'}${carrier}`,
@@ -92,7 +92,7 @@ function detailsOf(link: Link, all: readonly Link[], moved: Moved): readonly Det
   ];
 }
 
-function rowOf({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved): SheetRow {
+function linkRow({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved): SheetRow {
   const { counters, rate } = moved;
   const isLosing = Boolean(rate?.newErrors || rate?.newDrops);
   return {
@@ -103,26 +103,26 @@ function rowOf({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved):
       speedText(link) || unknown,
       rateText(rate?.received),
       rateText(rate?.sent),
-      countText(counters && errorsOf(counters), rate?.newErrors),
-      countText(counters && dropsOf(counters), rate?.newDrops),
+      countText(counters && countDeviceErrors(counters), rate?.newErrors),
+      countText(counters && countDeviceDrops(counters), rate?.newDrops),
       link.mtu === null ? unknown : String(link.mtu),
       link.mac ?? unknown,
-      kindOf(link),
+      linkKindText(link),
     ],
     depth,
     ...(isLosing || isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
-    details: () => detailsOf(link, all, moved),
+    details: () => linkDetails(link, all, moved),
   };
 }
 
-function ratesOf({ loaded, at, previous }: PartReading<readonly DeviceCounters[]>) {
+function getDeviceRates({ loaded, at, previous }: PartReading<readonly DeviceCounters[]>) {
   const value = lastValue(loaded);
   return value === null || at === null ? new Map<string, DeviceRate>() : deviceRates({ value, at }, previous);
 }
 
 function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
   const reading = read('deviceCounters');
-  const rates = ratesOf(reading);
+  const rates = getDeviceRates(reading);
   const neighbors = lastValue(read('neighbors').loaded) ?? [];
   const counters = new Map((lastValue(reading.loaded) ?? []).map((one) => [one.device, one]));
   return {
@@ -132,7 +132,7 @@ function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
     columns,
     rows: placeLinks(shown).map((placed) => {
       const { name } = placed.link;
-      return rowOf(placed, shown, {
+      return linkRow(placed, shown, {
         counters: counters.get(name),
         rate: rates.get(name),
         neighbors: neighbors.filter(({ link }) => link === name),
@@ -247,7 +247,7 @@ interface Shown {
   isShown(link: string): boolean;
 }
 
-function shownOf({ read, choices }: TabInput): Shown {
+function getVisibleLinks({ read, choices }: TabInput): Shown {
   const all = lastValue(read('links').loaded) ?? [];
   if (choices.network.isWhole) return { links: all, hidden: 0, isShown: () => true };
   const links = all.filter((link) => !isVirtualLink(link));
@@ -260,12 +260,12 @@ function shownOf({ read, choices }: TabInput): Shown {
 }
 
 /** Explains what is hidden or missing. Rates need the role os:admin, because only it may read files. */
-function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly Detail[] {
+function buildNotes({ read, node, choices }: TabInput, { hidden }: Shown): readonly Detail[] {
   const programs = read('connections', ['--programs']).loaded;
   const isNameless = choices.network.hasPrograms && programs.status === 'failed';
   const { loaded } = read('deviceCounters');
   const isMissing = loaded.status === 'failed' && node.contact.state !== 'failing';
-  const isDenied = errorOf(loaded)?.kind === 'permission';
+  const isDenied = getLoadError(loaded)?.kind === 'permission';
   const reason = isDenied ? '– need the role os:admin' : explainMissingValue(loaded, node).text;
   return [
     ...(isMissing ? [{ label: 'rates', text: reason, tone: 'dim' as const }] : []),
@@ -284,8 +284,8 @@ function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly
   ];
 }
 
-function summaryOf(input: TabInput, { links }: Shown): string {
-  const connections = connectionsOf(input);
+function summaryText(input: TabInput, { links }: Shown): string {
+  const connections = getConnections(input);
   const up = links.filter((link) => isLinkUp(link) !== false).length;
   const phrases = [
     links.length === 0 ? 'network' : `${up} of ${counted(links.length, 'link')} up`,
@@ -309,11 +309,11 @@ export const networkTab: TabDefinition = {
     ...connectionParts(network),
   ],
   sheet(input) {
-    const shown = shownOf(input);
+    const shown = getVisibleLinks(input);
     const isRouteShown = ({ link, table }: Route): boolean =>
       input.choices.network.isWhole || (table !== 'local' && (link === null || shown.isShown(link)));
     return {
-      summary: summaryOf(input, shown),
+      summary: summaryText(input, shown),
       sections: [
         linksSection(input, shown.links),
         addressesSection(input, shown.isShown),
@@ -321,7 +321,7 @@ export const networkTab: TabDefinition = {
         resolversSection(input),
         connectionsSection(input),
       ],
-      notes: notesOf(input, shown),
+      notes: buildNotes(input, shown),
     };
   },
 };

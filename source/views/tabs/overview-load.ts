@@ -1,6 +1,6 @@
 import { gibibytesText } from '../../domain/bytes.ts';
 import { type Loaded, lastValue } from '../../domain/loaded.ts';
-import { cpuFigure, type Graph, graphOf } from '../../domain/meters/meters.ts';
+import { buildLoadGraph, cpuFigure, type Graph } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
   isClockOff,
@@ -25,10 +25,10 @@ const percentText = (value: number): string => `${Math.round(value)} %`;
 
 /** The graph covers at most 60 minutes in 15 columns. */
 const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
-  graphOf(selectMeters(cluster), node.address, name, 15, 60);
+  buildLoadGraph(selectMeters(cluster), node.address, name, 15, 60);
 
 /** Returns the graph from its first value and a range such as "4 % to 31 % in 57 min". It needs two values. */
-function pastOf({ values, minutes }: Graph): { line: string; span: string } {
+function formatSparkline({ values, minutes }: Graph): { line: string; span: string } {
   const measured = values.filter((value) => value !== null);
   if (measured.length < 2) return { line: '', span: '' };
   const shown = values.slice(values.findIndex((value) => value !== null));
@@ -48,7 +48,7 @@ interface Use {
 }
 
 function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Use): SheetRow {
-  const { line, span } = pastOf(graph);
+  const { line, span } = formatSparkline(graph);
   return {
     key: `load:${label}`,
     cells: [label, now, line, span],
@@ -176,14 +176,14 @@ function describeClockCheck(check: TimeCheck): TonedText {
 }
 
 /** Returns null for a failed check if time sync is disabled, because no time server may be reachable then. */
-function clockOf({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | null {
+function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | null {
   const { loaded } = read('timeCheck');
   const isSyncOff = lastValue(read('timeStatus').loaded)?.syncDisabled === true;
   return isSyncOff && loaded.status === 'failed' ? null : loaded;
 }
 
 export function hardwareSection({ read, node }: TabInput): Section {
-  const clock = clockOf({ read });
+  const clock = getClockCheck({ read });
   return {
     key: 'hardware',
     title: 'Hardware and time',

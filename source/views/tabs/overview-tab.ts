@@ -78,7 +78,7 @@ function conditionRows(node: NodeRecord): readonly SheetRow[] {
 }
 
 /** A missing value gets no reason except "not allowed", because the reason is shown once above all facts. */
-function factOf<K extends FactName>(
+function describeFact<K extends FactName>(
   facts: Facts,
   name: K,
   words: (value: NonNullable<FactValues[K]>) => TonedText | string,
@@ -148,10 +148,10 @@ function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
 function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readonly SheetRow[] {
   const { facts } = node;
   const at = answeredAt[node.address];
-  const talos = factOf(facts, 'version', ({ talosVersion, architecture, platform }) =>
+  const talos = describeFact(facts, 'version', ({ talosVersion, architecture, platform }) =>
     [talosVersion, architecture, platform].filter(Boolean).join(' · '),
   );
-  const extensions = factOf(facts, 'extensions', ({ list }) =>
+  const extensions = describeFact(facts, 'extensions', ({ list }) =>
     list.length === 0 ? 'none' : list.map(({ name, version }) => `${name} ${version}`).join(', '),
   );
   return [
@@ -161,23 +161,23 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
     factRow('role', { text: roleText(node) }),
     factRow(
       'stage',
-      factOf(facts, 'machineStatus', ({ stage, ready }) =>
+      describeFact(facts, 'machineStatus', ({ stage, ready }) =>
         ready ? `${stage}, ready` : { text: `▲ ${stage}, not ready`, tone: 'warning' },
       ),
     ),
     factRow(
       'uptime',
-      factOf(facts, 'machineStatus', ({ bootMarker }) => uptimeText(bootMarker, clock)),
+      describeFact(facts, 'machineStatus', ({ bootMarker }) => uptimeText(bootMarker, clock)),
     ),
     factRow('Talos', talos),
-    factRow('services', factOf(facts, 'services', describeServices)),
+    factRow('services', describeFact(facts, 'services', describeServices)),
     factRow(
       'kubelet',
-      factOf(facts, 'kubernetesVersion', (version) => version),
+      describeFact(facts, 'kubernetesVersion', (version) => version),
     ),
     factRow(
       'Kubernetes',
-      factOf(
+      describeFact(
         facts,
         'kubernetes',
         ({ name, ready }) => (ready ? `Ready, as ${name}` : { text: `▲ NotReady, as ${name}`, tone: 'warning' }),
@@ -186,11 +186,11 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
     ),
     factRow(
       'etcd',
-      factOf(facts, 'etcdMemberId', (id) => describeEtcdMember(node, id), 'no member on this node'),
+      describeFact(facts, 'etcdMemberId', (id) => describeEtcdMember(node, id), 'no member on this node'),
     ),
     factRow(
       'schematic',
-      factOf(facts, 'extensions', ({ schematic }) => schematic ?? 'none; not an Image Factory image'),
+      describeFact(facts, 'extensions', ({ schematic }) => schematic ?? 'none; not an Image Factory image'),
     ),
     factRow('extensions', extensions),
     ...announcedRows(node),
@@ -235,7 +235,7 @@ function linkRow(known: Known): SheetRow {
 }
 
 /** Returns the link's global addresses, or all of its addresses if none is global. */
-function addressesOf(link: Link, sorted: readonly LinkAddress[]): readonly string[] {
+function listLinkAddresses(link: Link, sorted: readonly LinkAddress[]): readonly string[] {
   const own = sorted.filter((one) => one.link === link.name);
   const global = own.filter(({ scope }) => scope === 'global');
   return (global.length === 0 ? own : global).map(({ address }) => address);
@@ -260,7 +260,7 @@ function linksSection({ read, node }: TabInput): Section {
       { title: 'ADDRESSES', grows: true },
     ],
     rows: own.map((link) =>
-      linkRow({ link, addresses: addressesOf(link, sorted), rate: rates?.get(link.name), noRateReason }),
+      linkRow({ link, addresses: listLinkAddresses(link, sorted), rate: rates?.get(link.name), noRateReason }),
     ),
     from: [wantedKey('links'), wantedKey('addresses'), wantedKey('deviceCounters')],
     none: 'no physical links',

@@ -1,6 +1,6 @@
 import { bytesText } from '../../domain/bytes.ts';
 import { durationText } from '../../domain/duration.ts';
-import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, lastValue } from '../../domain/loaded.ts';
 import {
   type Placed,
   type Process,
@@ -12,11 +12,11 @@ import {
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
-import { cpuColumn, cpuUseText, twoOf, unknown } from '../words.ts';
+import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
-const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
+const buildColumns = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'PID', align: 'right' },
   { title: 'STATE', dropOrder: 2 },
   { title: 'THREADS', align: 'right', dropOrder: 4 },
@@ -47,7 +47,7 @@ const sortLabels: Readonly<Record<ProcessSort, string>> = {
   command: 'by command',
 };
 
-const bytesOf = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
+const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
 
 interface Rest {
   readonly shares: ReadonlyMap<number, number>;
@@ -63,7 +63,7 @@ function shareText(pid: number, { shares }: Rest): string {
   return share === undefined ? unknown : `${share.toFixed(1)} %`;
 }
 
-function detailsOf(process: Process, rest: Rest): readonly Detail[] {
+function processDetails(process: Process, rest: Rest): readonly Detail[] {
   const { pid, state, threads, cpuSeconds, virtualBytes, residentBytes, label, command } = process;
   const stateLabel = processStateLabels[state];
   return [
@@ -73,13 +73,13 @@ function detailsOf(process: Process, rest: Rest): readonly Detail[] {
     { label: 'CPU', text: cpuUseText(rest.shares.get(pid), cpuSeconds) },
     {
       label: 'memory',
-      text: `${bytesOf(residentBytes)} resident (${memoryShare(process, rest)} of the node), ${bytesOf(virtualBytes)} virtual`,
+      text: `${optionalBytesText(residentBytes)} resident (${memoryShare(process, rest)} of the node), ${optionalBytesText(virtualBytes)} virtual`,
     },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
   ];
 }
 
-function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
+function processRow({ process, depth }: Placed, rest: Rest): SheetRow {
   const { pid, state, threads, cpuSeconds, residentBytes, virtualBytes, label, command } = process;
   // Hanging and zombie processes deserve attention.
   const tone = state === 'D' || state === 'Z' ? 'warning' : null;
@@ -93,34 +93,34 @@ function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
       shareText(pid, rest),
       durationText(cpuSeconds * 1000),
       memoryShare(process, rest),
-      bytesOf(residentBytes),
-      bytesOf(virtualBytes),
+      optionalBytesText(residentBytes),
+      optionalBytesText(virtualBytes),
       ...(rest.hasLabels ? [label ?? ''] : []),
       `${depth === 0 ? '' : `${'  '.repeat(depth - 1)}└─ `}${command}`,
     ],
     depth,
     ...(tone === null ? {} : { tone }),
-    details: () => detailsOf(process, rest),
+    details: () => processDetails(process, rest),
   };
 }
 
 /** Returns "tree" if all parents are known, and otherwise explains what is missing. */
 function treeStatusText({ read }: TabInput): string {
   const { loaded } = read('processParents');
-  if (errorOf(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';
+  if (getLoadError(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';
   const parents = lastValue(loaded);
   const known = parents === null ? 0 : Object.keys(parents.byPid).length;
   if (parents !== null && known >= parents.all) return 'tree';
   return `tree: parents known for ${known} of ${parents?.all ?? '–'}`;
 }
 
-function placedOf(sorted: readonly Process[], { choices, read }: TabInput): readonly Placed[] {
+function arrangeProcesses(sorted: readonly Process[], { choices, read }: TabInput): readonly Placed[] {
   const parents = choices.processes.isTree ? lastValue(read('processParents').loaded) : null;
   return parents === null ? sorted.map((process) => ({ process, depth: 0 })) : processTree(sorted, parents);
 }
 
-function sharesOf(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
-  const two = twoOf(reading);
+function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
+  const two = getLastTwoReadings(reading);
   return two === null ? new Map() : processorShares(two);
 }
 
@@ -134,7 +134,7 @@ export const processesTab: TabDefinition = {
     const reported = lastValue(reading.loaded);
     const processes = reported ?? [];
     const { sort, isTree } = choices.processes;
-    const shares = sharesOf(reading);
+    const shares = getCpuShares(reading);
     const rest: Rest = {
       shares,
       totalBytes: lastValue(node.facts.memory)?.totalBytes ?? null,
@@ -142,8 +142,8 @@ export const processesTab: TabDefinition = {
     };
     const section = {
       key: 'processes',
-      columns: columnsOf(rest.hasLabels),
-      rows: placedOf(sortProcesses(processes, sort, shares), input).map((placed) => rowOf(placed, rest)),
+      columns: buildColumns(rest.hasLabels),
+      rows: arrangeProcesses(sortProcesses(processes, sort, shares), input).map((placed) => processRow(placed, rest)),
       from: [wantedKey('processes')],
       none: 'no processes',
     };

@@ -104,7 +104,7 @@ export function shownTable(
   return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };
 }
 
-function detailsOf(columns: readonly string[], cells: readonly string[]): readonly Detail[] {
+function resourceRowDetails(columns: readonly string[], cells: readonly string[]): readonly Detail[] {
   return columns.map((title, at) => ({ label: title.toLowerCase(), text: cells[at] || '–' }));
 }
 
@@ -125,7 +125,7 @@ export function resourceTableSheet(input: TabInput, type: string): Sheet {
           (cells, at): SheetRow => ({
             key: keys[at] ?? '',
             cells: idFirst(cells, id),
-            details: () => detailsOf(columns, cells),
+            details: () => resourceRowDetails(columns, cells),
           }),
         ),
         from: [wantedKey('resourceTable', type)],

@@ -45,14 +45,14 @@ function changeText({ path, before, after }: FieldChange, show: Show): string {
   return `${path || 'value'}: ${shown(before)} → ${shown(after)}`;
 }
 
-const whatOf = ({ changes }: ResourceChange, show: Show): string =>
+const changeSummaryText = ({ changes }: ResourceChange, show: Show): string =>
   changes.map((change) => changeText(change, show)).join(', ');
 
 function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
   const { number, event, id, version, at, changes } = change;
   return {
     key: changeKey(number, id),
-    cells: [momentText(at, now), eventLabels[event], id, whatOf(change, show)],
+    cells: [momentText(at, now), eventLabels[event], id, changeSummaryText(change, show)],
     tone: eventTones[event],
     details: () => [
       { label: event, text: `${id}, version ${version}, ${momentText(at, now)} (node clock)` },
@@ -62,7 +62,7 @@ function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
 }
 
 /** Returns the cell for one of talosctl's own columns. */
-function cellOf({ fields }: WatchedResource, { path }: PrintColumn, show: Show): string {
+function printColumnCell({ fields }: WatchedResource, { path }: PrintColumn, show: Show): string {
   if (path === null) return '–';
   const field = fields.find((one) => one.path === path);
   return field === undefined ? '' : show(field);
@@ -94,7 +94,9 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows
         id,
         version,
         change === undefined ? '' : eventLabels[change.event],
-        ...(own.length === 0 ? [specText(resource, show)] : own.map((column) => cellOf(resource, column, show))),
+        ...(own.length === 0
+          ? [specText(resource, show)]
+          : own.map((column) => printColumnCell(resource, column, show))),
       ],
       ...(change === undefined ? {} : { tone: eventTones[change.event] }),
       details: () => [

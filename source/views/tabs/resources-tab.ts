@@ -107,7 +107,7 @@ interface Cut {
 }
 
 /** Returns null if the YAML is too unusual to be sure of finding every secret. */
-function cutsOf(text: string, hides: HidesValue): readonly Cut[] | null {
+function findRangesToHide(text: string, hides: HidesValue): readonly Cut[] | null {
   // With the `silent` level, several documents would not be an error and only the first would be checked.
   const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
   const cuts: Cut[] = [];
@@ -147,7 +147,7 @@ function without(text: string, cuts: readonly Cut[]): string {
 export function hideValues(text: string, hides: HidesValue): string {
   let cuts: readonly Cut[] | null = null;
   try {
-    cuts = cutsOf(text, hides);
+    cuts = findRangesToHide(text, hides);
   } catch {
     // The YAML is nested too deeply to parse.
   }
@@ -159,12 +159,12 @@ export function hideValues(text: string, hides: HidesValue): string {
 /** talosctl prints a text spec as a YAML block, so indent it the same way. */
 const indent = '    ';
 
-const headOf = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
+const getTextBeforeSpec = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
 
 const unfolded = (head: string, spec: string): string => `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
 
 function hiddenText({ text, hiddenSpecText }: ResourceText, isWhole: boolean): string {
-  if (hiddenSpecText !== null) return unfolded(hideValues(headOf(text), hidesSecret), hiddenSpecText);
+  if (hiddenSpecText !== null) return unfolded(hideValues(getTextBeforeSpec(text), hidesSecret), hiddenSpecText);
   return hideValues(text, isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret);
 }
 
@@ -177,13 +177,13 @@ interface Shown {
 const made = new WeakMap<ResourceText, Map<boolean, Shown>>();
 
 /** Returns the resource's text both with its secrets and with them masked. */
-function textsOf(resource: ResourceText, isWhole: boolean): Shown {
+function getTextVariants(resource: ResourceText, isWhole: boolean): Shown {
   const known = made.get(resource) ?? new Map<boolean, Shown>();
   made.set(resource, known);
   const { text, specText } = resource;
   const shown = known.get(isWhole) ?? {
     hidden: hiddenText(resource, isWhole),
-    whole: specText === null ? text : unfolded(headOf(text), specText),
+    whole: specText === null ? text : unfolded(getTextBeforeSpec(text), specText),
   };
   known.set(isWhole, shown);
   return shown;
@@ -193,7 +193,7 @@ function shownLines(
   input: TabInput,
   resource: ResourceText,
 ): { readonly lines: readonly string[]; readonly hasSecrets: boolean } {
-  const { hidden, whole } = textsOf(resource, isSensitive(input, resource.type) && !resource.isRedacted);
+  const { hidden, whole } = getTextVariants(resource, isSensitive(input, resource.type) && !resource.isRedacted);
   const text = input.choices.resources.showsSecrets ? whole : hidden;
   return { lines: text.split('\n'), hasSecrets: hidden !== whole };
 }
@@ -233,7 +233,7 @@ const refused: Sheet = {
   notes: [{ label: null, text: '✖ this is not a valid name', tone: 'bad' }],
 };
 
-function partsOf({ resources }: TabChoices): readonly WantedPart[] {
+function listRequiredParts({ resources }: TabChoices): readonly WantedPart[] {
   const { type, id, isWatched } = resources;
   if (isRefused(resources)) return [];
   if (type === null) return [want('resourceTypes')];
@@ -242,7 +242,7 @@ function partsOf({ resources }: TabChoices): readonly WantedPart[] {
   return isWatched ? [want('resourceWatch', type), want('resourceTypes')] : [want('resourceTable', type)];
 }
 
-function sheetOf(input: TabInput): Sheet {
+function buildSheet(input: TabInput): Sheet {
   const { type, id, isWatched } = input.choices.resources;
   if (isRefused(input.choices.resources)) return refused;
   if (type === null) return resourceTypesSheet(input);
@@ -251,7 +251,7 @@ function sheetOf(input: TabInput): Sheet {
 }
 
 /** The JSON has the same content as the screen, so hidden secrets are left out. */
-function jsonOf(input: TabInput): unknown {
+function buildJson(input: TabInput): unknown {
   const { type, id } = input.choices.resources;
   if (isRefused(input.choices.resources)) return null;
   if (type === null) return { types: lastValue(input.read('resourceTypes').loaded) };
@@ -270,7 +270,7 @@ export const resourcesTab: TabDefinition = {
   // The content may be secret, except for the list of types and most tables.
   forgets: ({ resources: { type, id, isWatched } }) =>
     type !== null && (id !== null || isWatched || isSensitiveName(type)),
-  parts: partsOf,
-  sheet: sheetOf,
-  json: jsonOf,
+  parts: listRequiredParts,
+  sheet: buildSheet,
+  json: buildJson,
 };

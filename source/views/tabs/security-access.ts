@@ -156,7 +156,7 @@ function ownCell(allowed: Allowed, what: GuardedCommand): string {
   return allowed.roles === null ? '?' : '✔';
 }
 
-function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
+function permissionRow(allowed: Allowed, what: GuardedCommand): SheetRow {
   const { noun, roles } = roleRules[what];
   const blocker = findPermissionBlocker(allowed, what);
   return {
@@ -186,7 +186,7 @@ export function rolesSection({ readOnly, roles }: Allowed): Section {
         dropOrder: talosRoles.length - at,
       })),
     ],
-    rows: guarded.map((what) => rowOf({ readOnly, roles }, what)),
+    rows: guarded.map((what) => permissionRow({ readOnly, roles }, what)),
     isOfAll: true,
   };
 }

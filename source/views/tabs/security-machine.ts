@@ -63,12 +63,12 @@ interface Stated {
 }
 
 /** Fills in the fields that the node's Talos version leaves out. Returns null until the state is read. */
-export function securityStateOf({ read, node }: TabInput): SecurityState | null {
+export function getSecurityState({ read, node }: TabInput): SecurityState | null {
   const state = lastValue(read('securityState').loaded);
-  return state && withLeftOut(state, versionOf(node));
+  return state && withLeftOut(state, getNodeTalosVersion(node));
 }
 
-const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
 
 /** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
 function describeVersionedField<K extends keyof typeof cameWith>(
@@ -189,7 +189,7 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
 /** `part` is the part that holds the kernel arguments. */
 export function machineSection(input: TabInput, { part }: WantedPart): Section {
   const { read, node } = input;
-  const state = securityStateOf(input);
+  const state = getSecurityState(input);
   const isFile = part === 'kernelProtectionFile';
   const kernel = isFile ? read('kernelProtectionFile') : read('kernelProtection');
   return {
@@ -199,7 +199,7 @@ export function machineSection(input: TabInput, { part }: WantedPart): Section {
     rows: [
       ...(state === null
         ? [{ what: 'security state', told: explainMissingValue(read('securityState').loaded, node), from, details: [] }]
-        : stateLines({ state, talosVersion: versionOf(node) })),
+        : stateLines({ state, talosVersion: getNodeTalosVersion(node) })),
       kernelLine(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
     ].map((line) => lineRow(line, node)),
     from: [wantedKey('securityState'), wantedKey(part)],
@@ -252,16 +252,16 @@ function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
 
 /** These volumes are listed first, because STATE has the most valuable data. */
 const firstNames = ['STATE', 'EPHEMERAL'];
-const placeOf = ({ name }: VolumeEncryption): number =>
+const getVolumeSortRank = ({ name }: VolumeEncryption): number =>
   firstNames.includes(name) ? firstNames.indexOf(name) : firstNames.length;
 
-export const volumesOf = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
+export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
   lastValue(read('encryption').loaded) ?? lastValue(read('mountEncryption').loaded);
 
 /** `part` is the part that holds the volumes. */
 export function volumesSection(input: TabInput, { part }: WantedPart): Section {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
-  const volumes = (volumesOf(input) ?? []).toSorted((a, b) => placeOf(a) - placeOf(b));
+  const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));
   return {
     key: 'encryption',
     title: 'Disk encryption',

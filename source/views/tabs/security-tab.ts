@@ -4,10 +4,12 @@ import type { NodeRecord } from '../../domain/node.ts';
 import { isDue, type ReleaseNotice } from '../../domain/releases/notices.ts';
 import { counted } from '../../domain/words.ts';
 import { nodeReleaseNotices } from '../../state/release-notices.ts';
-import { upgradeCommandOf, upgradeKeyText } from '../releases.ts';
+import { upgradeCommandText, upgradeKeyText } from '../releases.ts';
 import type { Detail, Section } from '../sheet.ts';
 import { accessSection, mayDo, rolesSection } from './security-access.ts';
 import {
+  getSecurityState,
+  getVolumeEncryptions,
   kernelFile,
   kernelResource,
   lineColumns,
@@ -15,17 +17,15 @@ import {
   machineSection,
   mountResource,
   type SecurityLine,
-  securityStateOf,
   todo,
   volumeResource,
-  volumesOf,
   volumesSection,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { type WantedPart, want } from './wanted.ts';
 
 /** Older Talos versions report the same data through different commands. */
-function partsOf(node: NodeRecord | null): { readonly kernel: WantedPart; readonly volumes: WantedPart } {
+function selectPartsForVersion(node: NodeRecord | null): { readonly kernel: WantedPart; readonly volumes: WantedPart } {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   return {
     kernel: isFrom('1.11', version) === false ? kernelFile : kernelResource,
@@ -33,10 +33,10 @@ function partsOf(node: NodeRecord | null): { readonly kernel: WantedPart; readon
   };
 }
 
-function summaryOf(input: TabInput): string {
+function summaryText(input: TabInput): string {
   const { roles } = input.cluster;
   const state = lastValue(input.read('securityState').loaded);
-  const volumes = volumesOf(input);
+  const volumes = getVolumeEncryptions(input);
   const encrypted = (volumes ?? []).filter(({ provider }) => provider !== null);
   return [
     roles === null ? 'role unknown' : `as ${roles.join(', ') || 'nobody'}`,
@@ -49,7 +49,7 @@ function summaryOf(input: TabInput): string {
 function releaseLine(notice: ReleaseNotice): SecurityLine {
   const { product, text } = notice;
   const state = text.slice(product.length + 1);
-  const next = `${upgradeKeyText()}, or run: ${upgradeCommandOf(notice)}`;
+  const next = `${upgradeKeyText()}, or run: ${upgradeCommandText(notice)}`;
   return {
     what: product,
     told: isDue(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
@@ -66,7 +66,7 @@ function releasesSections({ cluster, node }: TabInput): readonly Section[] {
 }
 
 /** Repeats the problems as notes, so that they appear above all sections. */
-const notesOf = (sections: readonly Section[]): readonly Detail[] =>
+const problemNotes = (sections: readonly Section[]): readonly Detail[] =>
   sections.flatMap(({ rows }) =>
     rows.flatMap(({ cells: [what, text], tone }) =>
       tone === 'warning' || tone === 'bad'
@@ -80,21 +80,21 @@ export const securityTab: TabDefinition = {
   everyMs: 60_000,
   live: () => [['config', 'info']],
   parts(_, node) {
-    const { kernel, volumes } = partsOf(node);
+    const { kernel, volumes } = selectPartsForVersion(node);
     return [want('securityState'), kernel, volumes];
   },
   sheet(input) {
-    const { kernel, volumes } = partsOf(input.node);
+    const { kernel, volumes } = selectPartsForVersion(input.node);
     const statusSections = [accessSection(input), machineSection(input, kernel), volumesSection(input, volumes)];
     return {
-      summary: summaryOf(input),
+      summary: summaryText(input),
       sections: [...releasesSections(input), ...statusSections, rolesSection(input.cluster)],
-      notes: notesOf(statusSections),
+      notes: problemNotes(statusSections),
     };
   },
   json(input) {
     const { roles, certificateNotAfter } = input.cluster;
-    const { kernel } = partsOf(input.node);
+    const { kernel } = selectPartsForVersion(input.node);
     const protection = kernel === kernelFile ? input.read('kernelProtectionFile') : input.read('kernelProtection');
     return {
       talosconfig: {
@@ -102,9 +102,9 @@ export const securityTab: TabDefinition = {
         certificateNotAfter: certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
         may: mayDo(input.cluster),
       },
-      securityState: securityStateOf(input),
+      securityState: getSecurityState(input),
       kernelArguments: lastValue(protection.loaded),
-      volumes: volumesOf(input),
+      volumes: getVolumeEncryptions(input),
       releases: nodeReleaseNotices(input.cluster, input.node),
     };
   },

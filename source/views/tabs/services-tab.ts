@@ -1,7 +1,7 @@
 import { timeSince } from '../../domain/age.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { countServices, isDown } from '../../domain/health.ts';
-import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import { getLoadError, isNotAllowed, lastValue } from '../../domain/loaded.ts';
 import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -25,7 +25,7 @@ const healthLabels = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as
 const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
 
 /** A service is green only if its data is current and its node responds. */
-function toneOf(service: Service, { facts, contact }: NodeRecord): SheetTone {
+function getServiceTone(service: Service, { facts, contact }: NodeRecord): SheetTone {
   if (isOver(service)) return 'dim';
   if (isDown(service)) return 'warning';
   return facts.services.status === 'ok' && contact.state === 'answering' ? 'good' : 'dim';
@@ -43,7 +43,7 @@ function eventDetails({ read, choices, now }: TabInput, { id, message }: Service
     return [last, { label: null, text: '↵ shows all its events', tone: 'dim' }];
   }
   const { loaded } = read('serviceEvents', [id]);
-  const error = errorOf(loaded);
+  const error = getLoadError(loaded);
   const events = lastValue(loaded);
   return [
     ...(events?.[0]?.message === message ? [] : [last]),
@@ -56,10 +56,10 @@ function eventDetails({ read, choices, now }: TabInput, { id, message }: Service
   ];
 }
 
-function rowOf(service: Service, input: TabInput): SheetRow {
+function serviceRow(service: Service, input: TabInput): SheetRow {
   const { id, state, health, message, changedAt } = service;
   const since = timeSince(changedAt, input.now);
-  const tone = toneOf(service, input.node);
+  const tone = getServiceTone(service, input.node);
   return {
     key: id,
     cells: [id, stateText(service), state === 'Running' ? healthLabels[health] : '–', since, message],
@@ -73,10 +73,10 @@ function rowOf(service: Service, input: TabInput): SheetRow {
 }
 
 /** Adds a note if the list is outdated or could not be read. */
-function notesOf(node: NodeRecord): readonly Detail[] {
+function readProblemNotes(node: NodeRecord): readonly Detail[] {
   const { services } = node.facts;
   const contact = contactText(node);
-  const error = errorOf(services);
+  const error = getLoadError(services);
   if (contact !== null) {
     const next = stepOfSilence(node);
     return [
@@ -94,13 +94,13 @@ function notesOf(node: NodeRecord): readonly Detail[] {
   return [{ label: null, text: `▲ ${since}: ${error.message}`, tone: 'warning' }];
 }
 
-function failureOf({ contact, facts }: NodeRecord): Failure | null {
+function getServicesFailure({ contact, facts }: NodeRecord): Failure | null {
   if (facts.services.status === 'ok') return null;
   const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
-  return errorOf(facts.services) ?? contact.error ?? unanswered;
+  return getLoadError(facts.services) ?? contact.error ?? unanswered;
 }
 
-const recordsOf = ({ cluster, nodes }: ViewInput): readonly NodeRecord[] =>
+const listRequestedNodes = ({ cluster, nodes }: ViewInput): readonly NodeRecord[] =>
   nodes.flatMap((address) => cluster.nodes.byId[address] ?? []);
 
 /** `talos-tui services` prints one line per service, using talosctl's terms. */
@@ -110,7 +110,7 @@ export const servicesReport: Report = {
     {
       key: 'services',
       columns: [{ title: 'NODE' }, ...columns],
-      rows: recordsOf(input).flatMap((node) =>
+      rows: listRequestedNodes(input).flatMap((node) =>
         (lastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
           key: `${node.address} ${id}`,
           cells: [nodeName(node), id, state, health, timeSince(changedAt, input.now), message],
@@ -119,12 +119,12 @@ export const servicesReport: Report = {
     },
   ],
   foot: (input) =>
-    recordsOf(input).flatMap((node) => {
-      const failure = failureOf(node);
+    listRequestedNodes(input).flatMap((node) => {
+      const failure = getServicesFailure(node);
       return failure ? [`${nodeName(node)}: could not be read: ${failure.message}`] : [];
     }),
   json: (input) => ({
-    nodes: recordsOf(input).map((node) => ({
+    nodes: listRequestedNodes(input).map((node) => ({
       address: node.address,
       hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
       services:
@@ -135,11 +135,11 @@ export const servicesReport: Report = {
           message,
           changedAt: changedAt === null ? null : new Date(changedAt).toISOString(),
         })) ?? null,
-      error: failureOf(node),
+      error: getServicesFailure(node),
     })),
   }),
   exitCode(input) {
-    const failures = recordsOf(input).map(failureOf);
+    const failures = listRequestedNodes(input).map(getServicesFailure);
     if (!failures.includes(null)) return exitCodes.nothingRead;
     return failures.every((failure) => failure === null) ? exitCodes.healthy : exitCodes.notHealthy;
   },
@@ -161,14 +161,14 @@ export const servicesTab: TabDefinition = {
         {
           key: 'services',
           columns,
-          rows: ordered.map((service) => rowOf(service, input)),
+          rows: ordered.map((service) => serviceRow(service, input)),
           none:
             node.facts.services.status === 'ok'
               ? 'no services found yet'
               : explainMissingValue(node.facts.services, node).text,
         },
       ],
-      notes: notesOf(node),
+      notes: readProblemNotes(node),
     };
   },
 };

@@ -1,7 +1,7 @@
 import { partKey } from '../../state/tabs/tab-store.ts';
-import { commandOf, type PartName, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import { getPartCommand, type PartName, type WantedPart } from '../../talosctl/tabs/parts.ts';
 
-export { commandOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
+export { getPart, getPartCommand, type WantedPart } from '../../talosctl/tabs/parts.ts';
 
 export function want(part: PartName, ...args: readonly string[]): WantedPart {
   return { part, words: args };
@@ -13,7 +13,7 @@ export const wantedKey = (part: PartName, ...args: readonly string[]): string =>
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function partCommandText(key: string): string {
   const [part, ...args]: readonly [PartName, ...string[]] = JSON.parse(key);
-  return commandOf({ part, words: args })
+  return getPartCommand({ part, words: args })
     .join(' ')
     .replace(/ -o (json|yaml)\b/, '');
 }

@@ -2,7 +2,7 @@ import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import type { SheetRow } from '../sheet.ts';
 
 /** Returns each line's key path, e.g. "machine.install.disk", since its parents may have scrolled away. */
-function pathsOf(lines: readonly string[]): readonly string[] {
+function getKeyPaths(lines: readonly string[]): readonly string[] {
   let open: readonly { readonly indent: number; readonly key: string }[] = [];
   return lines.map((line) => {
     if (line.trim() === '') return '';
@@ -14,7 +14,7 @@ function pathsOf(lines: readonly string[]): readonly string[] {
 }
 
 export function yamlRows(lines: readonly string[]): readonly SheetRow[] {
-  const paths = pathsOf(lines);
+  const paths = getKeyPaths(lines);
   return lines.map((line, at) => ({
     key: `line:${at}`,
     cells: [line],

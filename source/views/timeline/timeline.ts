@@ -18,7 +18,7 @@ import {
 type Input = ViewInput<Timeline>;
 
 /** Returns the entries about the requested nodes or the whole cluster, oldest first. */
-function entriesOf({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
+function listRequestedEntries({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
   // If all nodes are requested, also include the nodes that have left the cluster.
   if (nodes.length >= cluster.nodes.ids.length) return own.entries;
   return own.entries.filter(
@@ -60,7 +60,7 @@ const sheetRow = (entry: TimelineEntry, now: number): SheetRow => ({
   ],
 });
 
-const sectionOf = (rows: readonly SheetRow[]): Section => ({
+const buildEntriesSection = (rows: readonly SheetRow[]): Section => ({
   key: 'entries',
   columns: [
     { title: 'TIME', align: 'right' },
@@ -70,12 +70,12 @@ const sectionOf = (rows: readonly SheetRow[]): Section => ({
   rows,
 });
 
-const newestFirst = (input: Input): readonly TimelineEntry[] => entriesOf(input).toReversed();
+const newestFirst = (input: Input): readonly TimelineEntry[] => listRequestedEntries(input).toReversed();
 
-function summaryOf(input: Input): string {
+function summaryText(input: Input): string {
   const { lastLookedAt, isReading } = input.own;
   if (isReading) return 'asking the nodes …';
-  const events = entriesOf(input).filter(({ kind }) => kind !== 'unwatched');
+  const events = listRequestedEntries(input).filter(({ kind }) => kind !== 'unwatched');
   if (lastLookedAt === null) return `${counted(events.length, 'event')} in the last 30 days`;
   const { length } = events.filter((entry) => reachesInto(entry, lastLookedAt));
   return `${counted(length, 'event')} since you last looked, ${formatDayAndTime(lastLookedAt, input.now)}`;
@@ -93,12 +93,12 @@ export const timelineView: View<TimelineEntry, Timeline> = {
   refresh: 'ask the nodes for new events',
   filter: 'filter events by node, kind or text',
   rows: newestFirst,
-  keyOf: ({ key }) => key,
+  getKey: ({ key }) => key,
   // The page opens on the newest event, whichever node is selected.
-  nodesOf: () => [],
-  titleOf: (entry) => entrySubject(entry) || 'cluster',
-  table: (input) => sectionOf(newestFirst(input).map((entry) => sheetRow(entry, input.now))),
-  verdict: (input) => ({ text: summaryOf(input), gravity: 'plain' }),
+  getNodes: () => [],
+  getTitle: (entry) => entrySubject(entry) || 'cluster',
+  table: (input) => buildEntriesSection(newestFirst(input).map((entry) => sheetRow(entry, input.now))),
+  verdict: (input) => ({ text: summaryText(input), gravity: 'plain' }),
   remarks: ({ own }) => own.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
   none: nothing,
   waiting: ({ own }) => (own.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),
@@ -134,13 +134,15 @@ const isAnswered = ({ cluster }: Input): boolean =>
 
 /** `talos-tui timeline` prints the same entries oldest first, like a log. */
 export const timelineReport: Report<Timeline> = {
-  head: (input) => (entriesOf(input).length === 0 ? [nothing] : []),
-  sections: (input) => [{ ...sectionOf(entriesOf(input).map((entry) => printedRow(entry, input))), isList: true }],
+  head: (input) => (listRequestedEntries(input).length === 0 ? [nothing] : []),
+  sections: (input) => [
+    { ...buildEntriesSection(listRequestedEntries(input).map((entry) => printedRow(entry, input))), isList: true },
+  ],
   foot: ({ own }) => own.missing.map((text) => `note: ${text}`),
   warnings: (input) => (isAnswered(input) ? [] : ['no node responds; showing only what was recorded earlier']),
   json: (input) => ({
     lastLookedAt: iso(input.own.lastLookedAt),
-    entries: entriesOf(input).map((entry) => ({
+    entries: listRequestedEntries(input).map((entry) => ({
       id: entry.key,
       kind: entry.kind,
       gravity: entry.gravity,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
 import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import { readFilter, testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, readFilter } from '../../../source/domain/logs/filter.ts';
 import type { Level } from '../../../source/domain/logs/level.ts';
 import { select } from '../../../source/domain/logs/selection.ts';
 import { containerLog, serviceLog } from '../../../source/domain/logs/source.ts';
@@ -89,7 +89,7 @@ async function measure(archive: LogArchive, search: Search, path: string): Promi
   if ('problem' in read) throw new Error(read.problem);
   const now = (): number => performance.now();
   const startedAt = now();
-  const selection = select(archive, testOf({ ...read, level: search.level ?? 0 }, null));
+  const selection = select(archive, compileLogFilter({ ...read, level: search.level ?? 0 }, null));
   const slices: number[] = [];
   let firstMs = 0;
   for (let isMore = true; isMore; ) {

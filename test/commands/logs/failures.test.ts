@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failedOf, failureNotes } from '../../../source/commands/logs/failures.ts';
+import { failureNotes, listFailedReadings } from '../../../source/commands/logs/failures.ts';
 import type { LogReading } from '../../../source/commands/logs/read-log.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 
@@ -20,14 +20,14 @@ const notes = (readings: readonly LogReading[]) =>
 
 describe('what failed', () => {
   it('is no log that another node has', () => {
-    expect(failedOf([reading('a', 'etcd', null), reading('b', 'etcd', absent)])).toEqual([]);
+    expect(listFailedReadings([reading('a', 'etcd', null), reading('b', 'etcd', absent)])).toEqual([]);
     const lost = reading('b', 'etcd', 'no route to host');
-    expect(failedOf([reading('a', 'etcd', null), lost])).toEqual([lost]);
+    expect(listFailedReadings([reading('a', 'etcd', null), lost])).toEqual([lost]);
   });
 
   it('is one that no node has', () => {
     const all = [reading('a', 'etcd', absent), reading('b', 'etcd', absent), reading('a', 'apid', null)];
-    expect(failedOf(all)).toEqual(all.slice(0, 2));
+    expect(listFailedReadings(all)).toEqual(all.slice(0, 2));
   });
 });
 

@@ -3,11 +3,11 @@ import { createStore } from 'zustand/vanilla';
 import { followAll } from '../../../source/commands/logs/follow.ts';
 import { createMerger } from '../../../source/commands/logs/merger.ts';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
-const everything = testOf({ include: [], exclude: [], level: 0 }, null);
+const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 
 it('says why nothing can be read where the endpoint is wrong, and what to do', async () => {
   const trouble = {

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { createMerger, type Entry, type Merger } from '../../../source/commands/logs/merger.ts';
 import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import { type LineLevel, requestLevel } from '../../../source/domain/logs/chunk.ts';
-import { readPattern, testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, readPattern } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
 
-const everything = testOf({ include: [], exclude: [], level: 0 }, null);
+const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };
 
 function put(archive: LogArchive, ring: LogRing, text: string, at: number | null, level: LineLevel = 2): void {
@@ -101,9 +101,9 @@ describe('lines of several logs', () => {
     put(archive, a, '  at its place', null, 0);
     archive.mark(a, { kind: 'gap', from: 2, to: 3 });
     put(archive, a, 'fine again', 4);
-    const test = testOf({ include: [], exclude: [], level: 3 }, null);
+    const test = compileLogFilter({ include: [], exclude: [], level: 3 }, null);
     expect(taken(createMerger({ ...all, test }), rings)).toEqual(['broken', '  at its place', '<gap>']);
-    const grep = testOf({ include: [], exclude: [], level: 0 }, readPattern('fine') as never);
+    const grep = compileLogFilter({ include: [], exclude: [], level: 0 }, readPattern('fine') as never);
     expect(taken(createMerger({ ...all, test: grep }), rings)).toEqual(['fine', '<gap>', 'fine again']);
   });
 
@@ -206,7 +206,7 @@ describe('--tail with a filter', () => {
     for (let at = 5; at <= 5000; at++) put(archive, ring, `fine ${at}`, at);
     return { archive, ring };
   }
-  const errors = { ...all, test: testOf({ include: [], exclude: [], level: 4 }, null), isFiltered: true };
+  const errors = { ...all, test: compileLogFilter({ include: [], exclude: [], level: 4 }, null), isFiltered: true };
 
   it.each([
     [3, ['error 2', 'error 3', 'error 4']],

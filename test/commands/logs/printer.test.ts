@@ -3,7 +3,7 @@ import { printedFormat } from '../../../source/commands/logs/format.ts';
 import { createMerger } from '../../../source/commands/logs/merger.ts';
 import { createOutput, createPrinter } from '../../../source/commands/logs/printer.ts';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 
 type Taken = (error?: NodeJS.ErrnoException) => void;
@@ -26,7 +26,7 @@ function openPipe() {
 function openPrinter() {
   const archive = createArchive(40_000);
   const ring = archive.open(serviceLog('192.0.2.1', 'etcd'));
-  const test = testOf({ include: [], exclude: [], level: 0 }, null);
+  const test = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
   const merger = createMerger({ test, since: null, until: null, tail: null });
   const pipe = openPipe();
   const ending = new AbortController();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
-import { sourcesOf } from '../../../source/commands/logs/sources.ts';
+import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import { readWanted } from '../../../source/commands/logs/wanted.ts';
 import { sourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
@@ -40,7 +40,7 @@ async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly s
   const logs = readArguments(['logs', ...argv]).request as LogsRequest;
   const nodes = Object.entries(roles).map(([address, role]) => ({ address, name: address, role }));
   const notes: string[] = [];
-  const { sources, isOne } = await sourcesOf(readWanted(logs, 0), nodes, cluster, (text) => notes.push(text));
+  const { sources, isOne } = await resolveLogSources(readWanted(logs, 0), nodes, cluster, (text) => notes.push(text));
   return { keys: sources.map(sourceKey), isOne, notes };
 }
 

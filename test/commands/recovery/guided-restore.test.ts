@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { occasionName } from '../../../source/domain/snapshot-names.ts';
-import { snapshotOf } from '../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -166,7 +166,7 @@ it('nothing is said of the others while the restored etcd has no leader', async 
 it('the snapshot of another cluster is questioned before anything is wiped', async () => {
   const { lab } = await lost();
   const file = path.join(lab.folder, 'other.db');
-  writeFileSync(file, snapshotOf({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: ['work-1'] }));
+  writeFileSync(file, buildSnapshotFile({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: ['work-1'] }));
   const { said } = await lab.restore(file, { killedAt: /^Type / });
   // Simulated time passes while the real disk is read, so a sign of life may come first.
   expect(said.filter((line) => !line.startsWith('still reading'))).toEqual([

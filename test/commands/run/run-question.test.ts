@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runQuestion, standOf } from '../../../source/commands/run/run-question.ts';
+import { getRunStateKey, runQuestion } from '../../../source/commands/run/run-question.ts';
 import { questionLines } from '../../../source/commands/shared/question.ts';
 import type { Choice, RunState } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
@@ -12,7 +12,8 @@ const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
-const wanted = (state: RunState, choice: Choice) => runQuestion(ours(state), { choice, stand: standOf(state) }, shown);
+const wanted = (state: RunState, choice: Choice) =>
+  runQuestion(ours(state), { choice, stand: getRunStateKey(state) }, shown);
 
 describe('the question of a run', () => {
   it('shows everything before a node goes down, and takes its name alone', () => {
@@ -93,7 +94,7 @@ describe('the question of a run', () => {
     expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to stop talosctl, or "back".');
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
     expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');
-    const stand = standOf(run.state());
+    const stand = getRunStateKey(run.state());
     run.end(exit(0), 'yes');
     run.see(upgraded);
     const later = runQuestion(ours(run.state()), { choice: 'abort', stand }, shown);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
+  formatQuestionPrompt,
   option,
   parseAnswer,
-  promptOf,
   type Question,
   questionLines,
 } from '../../../source/commands/shared/question.ts';
@@ -19,11 +19,11 @@ const typed = (word: string) => ({ word, prompt: `Type ${word} to continue` });
 
 describe('a question', () => {
   it('says in its last line what to type', () => {
-    expect(promptOf(ask({ typed: typed('intel') }))).toBe(
+    expect(formatQuestionPrompt(ask({ typed: typed('intel') }))).toBe(
       'Type intel to continue, or a number: 1 skip, 2 pause, 3 abort.',
     );
-    expect(promptOf(ask())).toBe('Type a number: 1 skip, 2 pause, 3 abort.');
-    expect(promptOf(ask({ options: [], typed: typed('intel') }))).toBe('Type intel to continue.');
+    expect(formatQuestionPrompt(ask())).toBe('Type a number: 1 skip, 2 pause, 3 abort.');
+    expect(formatQuestionPrompt(ask({ options: [], typed: typed('intel') }))).toBe('Type intel to continue.');
   });
 
   it('lists options that need a sentence', () => {
@@ -51,7 +51,7 @@ describe('a question', () => {
 
   it('keeps a node that is called like a number apart from the numbers', () => {
     const question = ask({ typed: typed('1') });
-    expect(promptOf(question)).toBe('Type 1 to continue, or a number: #1 skip, #2 pause, #3 abort.');
+    expect(formatQuestionPrompt(question)).toBe('Type 1 to continue, or a number: #1 skip, #2 pause, #3 abort.');
     expect(parseAnswer(question, '1')).toEqual({ kind: 'typed' });
     expect(parseAnswer(question, '#1')).toEqual({ kind: 'option', index: 0 });
     expect(parseAnswer(question, '2')).toBeNull();
@@ -61,15 +61,15 @@ describe('a question', () => {
 it('takes an option by its label, and still by its number', () => {
   const typed = { word: 'intel', prompt: 'Type intel to continue' };
   const question = ask({ typed, isByLabel: true });
-  expect(promptOf(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
+  expect(formatQuestionPrompt(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
   for (const line of ['pause', '2']) expect(parseAnswer(question, line)).toEqual({ kind: 'option', index: 1 });
   // A node with the name of an option.
-  expect(promptOf({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
+  expect(formatQuestionPrompt({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
 });
 
 it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names) => {
   const question = ask({ options: names.map((name) => option(name)), isByLabel: true });
-  expect([promptOf(question), parseAnswer(question, '1')]).toEqual([
+  expect([formatQuestionPrompt(question), parseAnswer(question, '1')]).toEqual([
     `Type a number: 1 intel, 2 ${names[1]}.`,
     { kind: 'option', index: 0 },
   ]);
@@ -77,5 +77,5 @@ it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names
 
 it('does not repeat a long list in the prompt', () => {
   const options = Array.from({ length: 500 }, (_, at) => option(`worker-${at}`, 'is upgraded'));
-  expect(promptOf(ask({ options, isByLabel: true }))).toBe('Type one of the choices above.');
+  expect(formatQuestionPrompt(ask({ options, isByLabel: true }))).toBe('Type one of the choices above.');
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { changesOf, derivedFrom } from '../../../source/domain/convert/derived.ts';
+import { derivedFrom, diffDerivedValues } from '../../../source/domain/convert/derived.ts';
 
 const pod = (command: readonly string[], version = '1') => [
   {
@@ -19,25 +19,25 @@ const place = 'static pods kube-apiserver: spec.containers[kube-apiserver].comma
 it('compares arguments by name, and leaves out what each boot changes', () => {
   const before = derived('--profiling=false', '--secure-port=6443');
   const after = derivedFrom('staticpods', pod(['--secure-port=6443', '--profiling=true'], '7'), digest);
-  expect(changesOf(before, after)).toEqual([{ place: `${place} --profiling`, before: 'false', after: 'true' }]);
-  expect(changesOf(before, derived('--profiling=false'))).toEqual([
+  expect(diffDerivedValues(before, after)).toEqual([{ place: `${place} --profiling`, before: 'false', after: 'true' }]);
+  expect(diffDerivedValues(before, derived('--profiling=false'))).toEqual([
     { place: `${place} --secure-port`, before: '6443', after: null },
   ]);
 });
 
 it('knows what the new form says in another way', () => {
   const before = derived('--anonymous-auth=false');
-  expect(changesOf(before, derived('--authentication-config=/a.yaml'))).toEqual([]);
-  expect(changesOf(before, derived())).toHaveLength(1);
+  expect(diffDerivedValues(before, derived('--authentication-config=/a.yaml'))).toEqual([]);
+  expect(diffDerivedValues(before, derived())).toHaveLength(1);
 });
 
 it('compares lists whole, also of an argument that is given twice', () => {
   const servers = (...list: readonly string[]) =>
     derivedFrom('resolverspecs.net.talos.dev', [{ id: 'resolvers', spec: { dnsServers: list } }], digest);
-  expect(changesOf(servers('1.1.1.1', '9.9.9.9'), servers('9.9.9.9'))).toEqual([
+  expect(diffDerivedValues(servers('1.1.1.1', '9.9.9.9'), servers('9.9.9.9'))).toEqual([
     { place: 'name servers resolvers: dnsServers', before: '1.1.1.1, 9.9.9.9', after: '9.9.9.9' },
   ]);
-  expect(changesOf(derived('--a=1', '--a=2'), derived('--a=3', '--a=2'))).toEqual([
+  expect(diffDerivedValues(derived('--a=1', '--a=2'), derived('--a=3', '--a=2'))).toEqual([
     { place: `${place} --a`, before: '1, 2', after: '3, 2' },
   ]);
 });
@@ -53,8 +53,8 @@ it('knows a route by what it is: an upgrade to Talos 1.15 gives it another id', 
       ],
       digest,
     );
-  expect(changesOf(routes('layer/'), routes('layer/eth0/'))).toEqual([]);
-  expect(changesOf(routes('layer/'), routes('layer/eth0/', 'boot'))).toEqual([
+  expect(diffDerivedValues(routes('layer/'), routes('layer/eth0/'))).toEqual([]);
+  expect(diffDerivedValues(routes('layer/'), routes('layer/eth0/', 'boot'))).toEqual([
     { place: 'routes 10.0.0.1 eth0 main 1024 inet4: protocol', before: 'static', after: 'boot' },
   ]);
 });
@@ -72,7 +72,7 @@ it('names a label once', () => {
     [{ id: 'gpu', spec: { key: 'gpu', value: 'i915' } }],
     () => 'digest',
   );
-  expect(changesOf({}, label)).toEqual([{ place: 'labels gpu: value', before: null, after: 'i915' }]);
+  expect(diffDerivedValues({}, label)).toEqual([{ place: 'labels gpu: value', before: null, after: 'i915' }]);
 });
 
 const one = (type: string, id: string, spec: unknown) => derivedFrom(type, [{ id, spec }], (secret) => secret);
@@ -80,9 +80,9 @@ const one = (type: string, id: string, spec: unknown) => derivedFrom(type, [{ id
 it('accepts another port for the static pods after a reboot, but no other host', () => {
   const kubelet = (staticPodURL: string) => one('kubeletspecs', 'kubelet', { config: { staticPodURL } });
   const before = kubelet('http://127.0.0.1:34487');
-  expect(changesOf(before, kubelet('http://127.0.0.1:43271'))).toEqual([]);
-  expect(changesOf(before, kubelet('http://10.0.0.1:43271'))).toHaveLength(1);
-  expect(changesOf(before, kubelet(''))).toHaveLength(1);
+  expect(diffDerivedValues(before, kubelet('http://127.0.0.1:43271'))).toEqual([]);
+  expect(diffDerivedValues(before, kubelet('http://10.0.0.1:43271'))).toHaveLength(1);
+  expect(diffDerivedValues(before, kubelet(''))).toHaveLength(1);
 });
 
 it('accepts the trusted certificates that the new API server gets, but no other volume', () => {
@@ -94,29 +94,29 @@ it('accepts the trusted certificates that the new API server gets, but no other 
       },
     });
   const before = one('staticpods', 'kube-apiserver', { spec: { containers: [{ name: 'kube-apiserver' }] } });
-  expect(changesOf(before, server('/etc/ssl/certs'))).toEqual([]);
-  expect(changesOf(before, server('/var/certs'))).toHaveLength(2);
-  expect(changesOf(server('/var/certs'), server('/etc/ssl/certs'))).toHaveLength(2);
-  expect(changesOf(server('/etc/ssl/certs'), before)).toHaveLength(5);
+  expect(diffDerivedValues(before, server('/etc/ssl/certs'))).toEqual([]);
+  expect(diffDerivedValues(before, server('/var/certs'))).toHaveLength(2);
+  expect(diffDerivedValues(server('/var/certs'), server('/etc/ssl/certs'))).toHaveLength(2);
+  expect(diffDerivedValues(server('/etc/ssl/certs'), before)).toHaveLength(5);
 });
 
 it('accepts that another node holds the virtual IP, but not that the node no longer asks for it', () => {
   const operator = one('operatorspecs.net.talos.dev', 'vip/eth0/10.0.0.9', { vip: { ip: '10.0.0.9' } });
   const address = (cidr: string) => one('addressspecs.net.talos.dev', `eth0/${cidr}`, { address: cidr });
   const holder = { ...operator, ...address('10.0.0.9/32') };
-  expect(changesOf(holder, operator)).toEqual([]);
-  expect(changesOf(operator, holder)).toEqual([]);
-  expect(changesOf(holder, {})).toHaveLength(2);
-  expect(changesOf({ ...holder, ...address('10.0.0.5/32') }, operator)).toHaveLength(1);
+  expect(diffDerivedValues(holder, operator)).toEqual([]);
+  expect(diffDerivedValues(operator, holder)).toEqual([]);
+  expect(diffDerivedValues(holder, {})).toHaveLength(2);
+  expect(diffDerivedValues({ ...holder, ...address('10.0.0.5/32') }, operator)).toHaveLength(1);
   // A record from before operators were compared.
-  expect(changesOf(address('10.0.0.9/32'), operator)).toEqual([]);
+  expect(diffDerivedValues(address('10.0.0.9/32'), operator)).toEqual([]);
 });
 
 it('accepts new KubeSpan peers and a new SideroLink key, but not on a link of the user', () => {
   const link = (name: string, privateKey: string, endpoint: string) =>
     one('linkspecs.net.talos.dev', name, { wireguard: { privateKey, peers: [{ endpoint }] } });
-  expect(changesOf(link('kubespan', 'a', 'x:1'), link('kubespan', 'a', 'y:1'))).toEqual([]);
-  expect(changesOf(link('kubespan', 'a', 'x:1'), link('kubespan', 'b', 'x:1'))).toHaveLength(1);
-  expect(changesOf(link('siderolink', 'a', 'x:1'), link('siderolink', 'b', 'x:1'))).toEqual([]);
-  expect(changesOf(link('wg0', 'a', 'x:1'), link('wg0', 'b', 'y:1'))).toHaveLength(2);
+  expect(diffDerivedValues(link('kubespan', 'a', 'x:1'), link('kubespan', 'a', 'y:1'))).toEqual([]);
+  expect(diffDerivedValues(link('kubespan', 'a', 'x:1'), link('kubespan', 'b', 'x:1'))).toHaveLength(1);
+  expect(diffDerivedValues(link('siderolink', 'a', 'x:1'), link('siderolink', 'b', 'x:1'))).toEqual([]);
+  expect(diffDerivedValues(link('wg0', 'a', 'x:1'), link('wg0', 'b', 'y:1'))).toHaveLength(2);
 });

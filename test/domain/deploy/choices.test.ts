@@ -8,7 +8,7 @@ import {
   withOtherRole,
 } from '../../../source/domain/deploy/choices.ts';
 import { controlPlanePatch, machinePatch } from '../../../source/domain/deploy/patches.ts';
-import { problemsOf } from '../../../source/domain/deploy/problems.ts';
+import { validateDeployChoices } from '../../../source/domain/deploy/problems.ts';
 import { sharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
 import { releases } from '../../../source/domain/releases.ts';
 import { diskOf, machineOf, partitionOf } from '../../helpers/machines.ts';
@@ -27,7 +27,7 @@ describe('choices', () => {
     const choices = defaultChoices(all, releases);
     expect(choices.machines.map(({ role }) => role)).toEqual(roles);
     expect(choices.cluster.schedules).toBe(schedules);
-    expect(problemsOf(choices, all)).toEqual([]);
+    expect(validateDeployChoices(choices, all)).toEqual([]);
   });
 
   it.each([
@@ -40,7 +40,7 @@ describe('choices', () => {
     const all = [machineOf({ unread: [{ part, problem: 'no response' }] })];
     const choices = defaultChoices(all, releases);
     const chosen = { ...choices, machines: choices.machines.map((one) => ({ ...one, network })) };
-    expect(problemsOf(chosen, all).map(({ what }) => what)).toEqual(blocked);
+    expect(validateDeployChoices(chosen, all).map(({ what }) => what)).toEqual(blocked);
   });
 
   it('take the newest patch of the image that the machines were booted from', () => {
@@ -55,7 +55,7 @@ describe('choices', () => {
     const choices = defaultChoices(all, table);
     expect(choices.cluster.talos).toBe('v1.13.13');
     const typed = { ...choices, cluster: { ...choices.cluster, talos: 'v1.13.14' } };
-    expect(problemsOf(typed, all, null, table)).toMatchObject([{ what: 'talos' }]);
+    expect(validateDeployChoices(typed, all, null, table)).toMatchObject([{ what: 'talos' }]);
   });
 
   it('keep a name that the network gave, but none that Talos made up', () => {
@@ -87,7 +87,7 @@ describe('choices', () => {
     };
     const choices = defaultChoices(all, releases, running, patches);
     expect(choices.machines.map(({ hostname }) => hostname)).toEqual(['ryzen', 'worker-2', 'worker-3']);
-    expect(problemsOf(choices, all, running)).toEqual([]);
+    expect(validateDeployChoices(choices, all, running)).toEqual([]);
     const planesOf = (count: number): number =>
       defaultChoices(all.slice(0, count), releases, { ...running, controlPlanes: 1 }).machines.filter(
         ({ role }) => role === 'controlplane',
@@ -95,15 +95,17 @@ describe('choices', () => {
     // Never two.
     expect([1, 2, 3].map(planesOf)).toEqual([0, 2, 2]);
     const older = all.map((one) => ({ ...one, talos: 'v1.12.4' }));
-    expect(problemsOf(choices, older, running).map(({ text }) => text)).toEqual([
+    expect(validateDeployChoices(choices, older, running).map(({ text }) => text)).toEqual([
       expect.stringContaining('boot it from Talos 1.13 or newer'),
     ]);
     const old = { ...choices, cluster: { ...choices.cluster, contract: 'v1.11' } };
-    expect(problemsOf(old, older, running).map(({ text }) => text)).toEqual([
+    expect(validateDeployChoices(old, older, running).map(({ text }) => text)).toEqual([
       expect.stringContaining('does not support its Kubernetes v1.36.3: boot it from Talos 1.13 or newer'),
     ]);
     const same = choices.machines.map((one, index) => (index === 0 ? { ...one, hostname: 'worker-1' } : one));
-    expect(problemsOf({ ...choices, machines: same }, all, running).map(({ what }) => what)).toEqual(['hostname']);
+    expect(validateDeployChoices({ ...choices, machines: same }, all, running).map(({ what }) => what)).toEqual([
+      'hostname',
+    ]);
   });
 
   it.each([
@@ -121,10 +123,10 @@ describe('choices', () => {
     const choices = defaultChoices([successor], releases, running);
     expect(choices.machines).toMatchObject([{ hostname, role: 'controlplane' }]);
     expect(choices.cluster).toMatchObject({ joins: true, isVirtual: true, endpoint: '192.168.1.50' });
-    expect(problemsOf(choices, [successor], running)).toEqual([]);
+    expect(validateDeployChoices(choices, [successor], running)).toEqual([]);
     // Joining, it would remove the etcd member of that name.
     const living = { ...choices, machines: choices.machines.map((one) => ({ ...one, hostname: 'intel' })) };
-    expect(problemsOf(living, [successor], running)).toMatchObject([{ what: 'hostname' }]);
+    expect(validateDeployChoices(living, [successor], running)).toMatchObject([{ what: 'hostname' }]);
   });
 
   it('a machine beside a single control plane is a worker, unless it replaces another one', () => {
@@ -152,7 +154,7 @@ describe('choices', () => {
   ] as const)('refuse %j', (change: Partial<ClusterChoices>, what) => {
     const all = machines(3);
     const choices = defaultChoices(all, releases);
-    const problems = problemsOf({ ...choices, cluster: { ...choices.cluster, ...change } }, all);
+    const problems = validateDeployChoices({ ...choices, cluster: { ...choices.cluster, ...change } }, all);
     expect(problems.map((problem) => problem.what)).toEqual([what]);
   });
 
@@ -160,7 +162,7 @@ describe('choices', () => {
     const all = [machineOf(), machineOf({ address: '192.168.1.102', disks: [] })];
     const { cluster, machines: both } = defaultChoices(all, releases);
     const same = both.map((one) => ({ ...one, hostname: 'a', role: 'worker' as const }));
-    expect(problemsOf({ cluster, machines: same }, all).map(({ what }) => what)).toEqual([
+    expect(validateDeployChoices({ cluster, machines: same }, all).map(({ what }) => what)).toEqual([
       'role',
       'hostname',
       'hostname',
@@ -172,7 +174,7 @@ describe('choices', () => {
     const all = [machineOf({ talos: null, architecture: null })];
     const { cluster, machines: chosen } = defaultChoices(all, releases);
     const textsOf = (joins: boolean) =>
-      problemsOf({ cluster: { ...cluster, joins }, machines: chosen }, all).map(({ text }) => text);
+      validateDeployChoices({ cluster: { ...cluster, joins }, machines: chosen }, all).map(({ text }) => text);
     expect([textsOf(false), textsOf(true)]).toEqual([
       [expect.stringContaining('boot it from a newer image')],
       [expect.stringContaining('boot it from a newer image')],
@@ -183,12 +185,12 @@ describe('choices', () => {
     const [first = machineOf(), second = machineOf()] = machines(2);
     const both = [first, { ...second, addresses: [...first.addresses, ...second.addresses] }];
     const choices = defaultChoices(both, releases);
-    expect(problemsOf(choices, both).map(({ about, text }) => `${about} ${text}`)).toEqual([
+    expect(validateDeployChoices(choices, both).map(({ about, text }) => `${about} ${text}`)).toEqual([
       expect.stringContaining('192.168.1.101 this is the same machine as 192.168.1.102'),
     ]);
     const { cluster } = choices;
     const toWorker = { ...choices, cluster: { ...cluster, endpoint: second.address } };
-    expect(problemsOf(toWorker, [first, second]).map(({ text }) => text)).toEqual([
+    expect(validateDeployChoices(toWorker, [first, second]).map(({ text }) => text)).toEqual([
       expect.stringContaining('is a worker'),
     ]);
   });

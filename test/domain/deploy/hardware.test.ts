@@ -7,7 +7,7 @@ import {
   schematicText,
   wantedImage,
 } from '../../../source/domain/deploy/extensions.ts';
-import { dataOn, guessArchitecture, installDisks, markOf } from '../../../source/domain/deploy/machine.ts';
+import { dataOn, getDiskIdentifier, guessArchitecture, installDisks } from '../../../source/domain/deploy/machine.ts';
 import { diskOf, imageOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 describe('extensions', () => {
@@ -125,10 +125,10 @@ describe('the disk for Talos', () => {
 
   it('is found by what no other disk has', () => {
     const disk = diskOf();
-    expect(markOf(disk, [disk])).toEqual({ by: 'serial', value: 'S5GXNF0R' });
+    expect(getDiskIdentifier(disk, [disk])).toEqual({ by: 'serial', value: 'S5GXNF0R' });
     const twin = diskOf({ wwid: 'eui.2' });
-    expect(markOf(twin, [disk, twin])).toEqual({ by: 'wwid', value: 'eui.2' });
+    expect(getDiskIdentifier(twin, [disk, twin])).toEqual({ by: 'wwid', value: 'eui.2' });
     const odd = diskOf({ serial: 'A*', wwid: null });
-    expect(markOf(odd, [odd])).toEqual({ by: 'path', value: '/dev/nvme0n1' });
+    expect(getDiskIdentifier(odd, [odd])).toEqual({ by: 'path', value: '/dev/nvme0n1' });
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { preparedChoices } from '../../../source/domain/deploy/choices.ts';
-import { problemsOf } from '../../../source/domain/deploy/problems.ts';
+import { validateDeployChoices } from '../../../source/domain/deploy/problems.ts';
 import { machineOf } from '../../helpers/machines.ts';
 
 const prepared = [
@@ -19,7 +19,7 @@ it('gives each machine the configuration with its address, and the others what i
     'b controlplane',
     'c controlplane',
   ]);
-  expect(problemsOf(choices, all)).toEqual([]);
+  expect(validateDeployChoices(choices, all)).toEqual([]);
 });
 
 it('refuses a machine without a configuration, and two with the same one', () => {
@@ -27,7 +27,7 @@ it('refuses a machine without a configuration, and two with the same one', () =>
   const choices = preparedChoices(all, prepared, false);
   const [first, second, ...rest] = choices.machines;
   const twice = { ...choices, machines: [first, { ...second, hostname: 'b' }, ...rest] } as typeof choices;
-  expect(problemsOf(twice, all).map(({ about, text }) => `${about} ${text}`)).toEqual([
+  expect(validateDeployChoices(twice, all).map(({ about, text }) => `${about} ${text}`)).toEqual([
     '10.0.0.1 another machine gets the configuration of b, too',
     '10.0.0.2 another machine gets the configuration of b, too',
     '10.0.0.4 the folder has no configuration left for it',

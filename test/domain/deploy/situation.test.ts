@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { situationAfter, situationOf } from '../../../source/domain/deploy/next-step.ts';
+import { getMachineDeployState, situationAfter } from '../../../source/domain/deploy/next-step.ts';
 
 it.each([
   // With the talosconfig, without credentials, how long ago it was configured.
@@ -16,7 +16,7 @@ it.each([
   ['silent', 'silent', null, 'silent'],
   ['unknown', 'too old', null, 'too old'],
 ] as const)('with the talosconfig: %s, without: %s, configured %s ms ago: %s', (secure, insecure, since, situation) => {
-  expect(situationOf(secure, insecure, since)).toBe(situation);
+  expect(getMachineDeployState(secure, insecure, since)).toBe(situation);
 });
 
 it.each([
@@ -25,7 +25,7 @@ it.each([
   ['installing', 16 * 60_000, 'late'],
   ['booting', 10_000, 'member'],
 ])('a machine that accepts the talosconfig in the stage %s after %s ms is %s', (stage, since, situation) => {
-  expect(situationOf('answers', 'configured', since, stage)).toBe(situation);
+  expect(getMachineDeployState('answers', 'configured', since, stage)).toBe(situation);
 });
 
 it('a machine that has installed Talos and misses a request is not installing again', () => {

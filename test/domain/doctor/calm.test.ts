@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { muteIdOf } from '../../../source/domain/doctor/mute.ts';
+import { getMuteId } from '../../../source/domain/doctor/mute.ts';
 import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -192,7 +192,7 @@ describe('Talos reboots itself', () => {
     const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(1) };
     const { cluster, own } = doctorInput({ cluster: withRyzen({ machineStatus }) });
     const stops = new Map([[addresses.ryzen, [{ ...lastBoot(...timedOut), at: ago(1) }] as never]]);
-    const found = diagnosisOf(cluster, { ...own, stops }).groups.find(({ cause }) => cause.name === 'reboots');
+    const found = selectDiagnosis(cluster, { ...own, stops }).groups.find(({ cause }) => cause.name === 'reboots');
     expect(found?.cause.text).toBe('Talos rebooted itself: its boot failed, at startAllServices');
     expect(found?.cause.next).not.toMatch(/power|cooling|memory/);
   });
@@ -202,7 +202,7 @@ describe('muting', () => {
   it('one finding leaves the same one on other nodes, and is counted', () => {
     const exam = { timeStatus: { synced: false, syncDisabled: false } };
     const read = { ryzen: exam, intel: exam };
-    const muted = causesOf({ read }).map(muteIdOf);
+    const muted = causesOf({ read }).map(getMuteId);
     expect(report({ read, muted }).json).toMatchObject({
       troubles: [{ names: ['intel'] }],
       muted: { clock: 1 },
@@ -210,7 +210,7 @@ describe('muting', () => {
   });
 
   it('one kernel line leaves the next one', () => {
-    const muted = noticesOf(onRyzen({ kernelLog: storm('frob0: queue overrun') })).map(muteIdOf);
+    const muted = noticesOf(onRyzen({ kernelLog: storm('frob0: queue overrun') })).map(getMuteId);
     const left = (text: string) => noticesOf({ ...onRyzen({ kernelLog: storm(text) }), muted }).length;
     expect([left('frob0: queue overrun'), left('frob0: link training')]).toEqual([0, 1]);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { readErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
@@ -16,7 +16,7 @@ it.each([
     cluster: clusterOf(names.map((name) => member(name, readErrorsCell(cell)))),
   });
   expect(selectClusterVerdict(cluster).reasons.join()).toContain(words);
-  expect(diagnosisOf(cluster, own).groups.map(({ cause }) => cause.text)).toEqual([`etcd alarm ${words}`]);
+  expect(selectDiagnosis(cluster, own).groups.map(({ cause }) => cause.text)).toEqual([`etcd alarm ${words}`]);
   const input = { cluster, own: null, nodes: cluster.nodes.ids, now: readAt };
   expect(etcdView.remarks?.(input)).toMatchObject([{ text: expect.stringContaining(`alarms: ${words}`) }]);
   expect(etcdView.exitCode(input)).toBe(1);

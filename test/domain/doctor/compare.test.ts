@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import type { EtcdStatus, Service } from '../../../source/domain/node.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -24,7 +24,7 @@ const [ryzen, intel, m1mac] = homelabNodes;
 
 function causesOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own).groups.map(({ cause }) => cause);
+  return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause);
 }
 const keysOf = (wanted: Case) => causesOf(wanted).map(({ key }) => key);
 const each = (read: (name: Name) => Partial<NodeDetails>) =>

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { talosMessagesOf } from '../../../source/domain/doctor/complaint-log.ts';
+import { listTalosMessages } from '../../../source/domain/doctor/complaint-log.ts';
 import { checkTalosLog } from '../../../source/domain/doctor/complaints.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/patient.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { Service } from '../../../source/domain/node.ts';
-import { diagnosisOf, selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
@@ -32,7 +32,7 @@ const booting = homelabNode('ryzen', {
 
 function findingsIn(kernelLog: readonly string[], ryzen = homelabNode('ryzen')) {
   const cluster = clusterOf([ryzen, ...homelabNodes.slice(1)]);
-  const { groups, notices } = diagnosisOf(cluster, doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own);
+  const { groups, notices } = selectDiagnosis(cluster, doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own);
   return [...groups, ...notices];
 }
 
@@ -144,7 +144,7 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
     getDetail: (_, word = '') =>
       word === '' ? loading : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },
   });
-  const all = talosMessagesOf(patientAt(0, () => true));
+  const all = listTalosMessages(patientAt(0, () => true));
   expect(all.filter(({ level, error }) => level === 4 && error !== '').length).toBeGreaterThan(20);
   for (const { at } of all) {
     const time = new Date(at).toISOString().slice(11, 19);

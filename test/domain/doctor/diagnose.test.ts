@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../../source/domain/doctor/diagnose.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { failed, pastChange } from '../../helpers/history.ts';
@@ -8,7 +8,7 @@ import { etcdStatusOf, failingContact, homelabMembers, homelabNode, readAt } fro
 
 function examine(wanted: Case): Diagnosis {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own);
+  return selectDiagnosis(cluster, own);
 }
 
 /** "ryzen: its clock is 2 h behind", and below it what follows. */

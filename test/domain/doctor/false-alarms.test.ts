@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange, succeeded } from '../../helpers/history.ts';
@@ -10,7 +10,7 @@ const hour = 60 * minute;
 
 const examine = (wanted: Case) => {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own);
+  return selectDiagnosis(cluster, own);
 };
 
 const reported = (wanted: Case): readonly string[] =>
@@ -30,7 +30,7 @@ it('a machine that starts after a power cut only has a notice of that stop', () 
   const m1mac = homelabNode('m1mac', { ...bootedFor(minute), kubernetes });
   const { cluster, own } = doctorInput({ cluster: clusterOf([...homelabNodes.slice(0, 2), m1mac]) });
   const stops = new Map([[addresses.m1mac, [{ at: readAt - minute, detail: null }] as never]]);
-  const { groups, notices, starting } = diagnosisOf(cluster, { ...own, stops });
+  const { groups, notices, starting } = selectDiagnosis(cluster, { ...own, stops });
   expect([groups, notices.map(({ cause }) => cause.name), starting]).toEqual([[], ['reboots'], ['m1mac']]);
 });
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Disk } from '../../../source/domain/disks.ts';
 import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
@@ -46,7 +46,7 @@ function findingsIn(kernelLog: readonly string[], more: Partial<NodeDetails> = {
     cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]),
     read: { ryzen: { kernelLog, disks, systemDisk: 'nvme0n1', ...more } },
   });
-  const { groups, notices } = diagnosisOf(cluster, own);
+  const { groups, notices } = selectDiagnosis(cluster, own);
   return [...groups, ...notices];
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MachineStatus, NodeRecord, Service } from '../../../source/domain/node.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
@@ -49,7 +49,7 @@ const crashed = (id: string): Service =>
 
 function examine(wanted: Case, nodes: readonly string[] = []) {
   const input = { ...doctorInput(wanted), nodes, now: readAt };
-  const { groups, starting } = diagnosisOf(input.cluster, input.own);
+  const { groups, starting } = selectDiagnosis(input.cluster, input.own);
   return {
     code: doctorReport.exitCode(input),
     head: doctorReport.head(input)[0],

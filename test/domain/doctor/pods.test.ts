@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
-import { processesOf } from '../../../source/domain/tabs/container-status.ts';
+import { summarizeContainerStates } from '../../../source/domain/tabs/container-status.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';
@@ -127,7 +127,7 @@ describe('pods', () => {
     const own = {
       id: 'kube-system/cilium-7cb21',
       restarts: 8,
-      ...processesOf([{ lastState: { terminated } }]),
+      ...summarizeContainerStates([{ lastState: { terminated } }]),
     };
     const [found] = causesOf({ warnings: ok([pod('cilium-7cb21', own)]) });
     expect(found?.evidence?.[0]?.text).toBe(terminated.message);

@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { NodeDetailName } from '../../../source/domain/doctor/patient.ts';
 import type { FactName } from '../../../source/domain/node.ts';
 import { nothingExamined } from '../../../source/state/doctor/doctor.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { partKey } from '../../../source/state/tabs/tab-store.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import { parseEtcdMembers } from '../../../source/talosctl/parsers.ts';
@@ -70,7 +70,7 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
   const etcdMembers = ok(members.values.get(first) ?? expect.unreachable());
   const read = new Map([[first, { address: first, readings: Object.fromEntries(readings) }]]);
   const cluster = clusterOf(nodes, { clock, etcdMembers, certificateNotAfter: null });
-  return diagnosisOf(cluster, { ...nothingExamined, nodes: read });
+  return selectDiagnosis(cluster, { ...nothingExamined, nodes: read });
 }
 
 it('healthy real machines show nothing', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -15,7 +15,7 @@ const repeated = (minutes: number, text: string, fields: object): string[] =>
 
 function diagnosed(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own);
+  return selectDiagnosis(cluster, own);
 }
 
 const causesOf = (wanted: Case) => diagnosed(wanted).groups.map(({ cause }) => cause);

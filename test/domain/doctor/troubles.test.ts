@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { findingNames } from '../../../source/domain/finding-kinds.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange } from '../../helpers/history.ts';
@@ -242,7 +242,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
 
 const firstOf = (wanted: Case) => {
   const { cluster, own } = doctorInput(wanted);
-  const [first] = diagnosisOf(cluster, own).groups;
+  const [first] = selectDiagnosis(cluster, own).groups;
   const names = first?.nodes.join(', ') ?? '';
   return { name: first?.cause.name, text: `${names === '' ? '' : `${names}: `}${first?.cause.text}` };
 };
@@ -304,7 +304,7 @@ describe('a healthy cluster shows nothing', () => {
     const { own } = doctorInput({ read: { ryzen: exam } });
     const [read] = own.nodes.values();
     const nodes = new Map(cluster.nodes.ids.flatMap((address) => (read ? [[address, read] as const] : [])));
-    const { groups, checks } = diagnosisOf(cluster, { ...own, nodes });
+    const { groups, checks } = selectDiagnosis(cluster, { ...own, nodes });
     expect(groups.map(({ cause }) => cause.text)).toEqual([]);
     const volumes = checks.filter(({ name, state }) => name === 'volumes' && state === 'read');
     expect(volumes).toHaveLength(cluster.nodes.ids.length);
@@ -322,7 +322,7 @@ describe('a healthy cluster shows nothing', () => {
     const read = { ryzen: reported, intel: reported, m1mac: reported };
     const groupsOf = (muted: readonly string[]) => {
       const { cluster: state, own } = doctorInput({ cluster, read, muted });
-      return diagnosisOf(state, own).groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.name}`);
+      return selectDiagnosis(state, own).groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.name}`);
     };
     expect(groupsOf([])).toEqual(['ryzen,intel,m1mac: cni']);
     expect(groupsOf(['cni'])).toEqual([]);
@@ -332,7 +332,7 @@ describe('a healthy cluster shows nothing', () => {
 describe('no harmful advice', () => {
   const causesOf = (wanted: Case) => {
     const { cluster, own } = doctorInput(wanted);
-    return diagnosisOf(cluster, own).groups.map(({ cause }) => cause.name);
+    return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause.name);
   };
 
   it.each([
@@ -361,7 +361,7 @@ describe('no harmful advice', () => {
       version: { talosVersion, architecture: 'amd64', platform: 'metal' },
     });
     const { cluster, own } = doctorInput({ cluster: clusterOf([node, ...others]) });
-    const stuck = diagnosisOf(cluster, own).groups.find(({ cause }) => cause.name === 'stuck');
+    const stuck = selectDiagnosis(cluster, own).groups.find(({ cause }) => cause.name === 'stuck');
     expect(stuck && (stuck.cause.run ?? '').includes('--mode=force')).toBe(isOffered);
   });
 

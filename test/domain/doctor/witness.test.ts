@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { Container, StaticPod } from '../../../source/domain/tabs/containers.ts';
-import { diagnosisOf, logsWanted } from '../../../source/state/doctor/select-diagnosis.ts';
+import { logsWanted, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { noReadings, partKey, withPart } from '../../../source/state/tabs/tab-store.ts';
 import { parseContainerRows } from '../../../source/talosctl/parsers.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -21,7 +21,7 @@ function examine(wanted: Case, logs: Readonly<Record<string, readonly string[]>>
     read = withPart(read, addresses.ryzen, key, { value }, readAt);
   }
   const state = { ...own, nodes: new Map([...own.nodes, [addresses.ryzen, read]]) };
-  const { groups } = diagnosisOf(cluster, state);
+  const { groups } = selectDiagnosis(cluster, state);
   const asked = (round: number) => logsWanted(cluster, state, round).map(({ name }) => name);
   return { groups, first: groups[0]?.cause, asked };
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { methodOf } from '../../../source/domain/apply/differences.ts';
+import { chooseApplyMethod } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import type { Difference } from '../../../source/domain/drift/difference.ts';
-import { effectOf, leftBehind } from '../../../source/domain/drift/meaning.ts';
+import { getEffectTiming, leftBehind } from '../../../source/domain/drift/meaning.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const compared = (folder: string, node: string): readonly Difference[] =>
@@ -38,7 +38,7 @@ describe('a change of the main document takes effect', () => {
     ['machine.env.http_proxy', 'v1.14.0', 'reboot'],
     ['debug', 'v1.13.3', 'reboot'],
   ])('%s on Talos %s: %s', (path, version, effect) => {
-    expect(effectOf({ kind: 'v1alpha1', path: path.split('.') }, version)).toBe(effect);
+    expect(getEffectTiming({ kind: 'v1alpha1', path: path.split('.') }, version)).toBe(effect);
   });
 });
 
@@ -57,7 +57,7 @@ describe('a change of a document takes effect', () => {
     ['SomethingNewConfig', 'a', 'at once'],
     ['UnattendedInstallConfig', 'installer', 'upgrade'],
   ])('%s %s on Talos 1.14: %s', (kind, field, effect) => {
-    expect(effectOf({ kind, path: [field] }, 'v1.14.0')).toBe(effect);
+    expect(getEffectTiming({ kind, path: [field] }, 'v1.14.0')).toBe(effect);
   });
 });
 
@@ -75,7 +75,7 @@ describe('a new configuration', () => {
     ['machine: {}', 'machine: {kernel: {modules: [{name: btrfs}]}}', 'staged'],
     ['machine: {kernel: {modules: [{name: btrfs}]}}', 'machine: {}', 'trial'],
   ])('%j in place of %j is %s', (folder, node, method) => {
-    expect(methodOf(compared(folder, node), 'v1.14.0')).toBe(method);
+    expect(chooseApplyMethod(compared(folder, node), 'v1.14.0')).toBe(method);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Difference, fixOf, placeText } from '../../../source/domain/drift/difference.ts';
-import { meaningOf } from '../../../source/domain/drift/meaning.ts';
+import { buildFixPatch, type Difference, placeText } from '../../../source/domain/drift/difference.ts';
+import { explainDifference } from '../../../source/domain/drift/meaning.ts';
 import { nodeDrift } from '../../../source/domain/drift/node-drift.ts';
 import { documentsOf, nodeConfigurations, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
@@ -44,7 +44,7 @@ describe('a node', () => {
       ['running: Talos', 'v1.13.1', 'v1.13.3'],
       ['running: Kubernetes', 'v1.36.0', 'v1.36.1'],
     ]);
-    expect(meaningOf(found[0] as Difference, 'v1.13.3')).toEqual([
+    expect(explainDifference(found[0] as Difference, 'v1.13.3')).toEqual([
       'the folder still has the version from before the upgrade',
       'takes effect with the next upgrade',
     ]);
@@ -52,7 +52,7 @@ describe('a node', () => {
 });
 
 describe('the patch', () => {
-  const patch = (folder: string, node: string) => drift(folder, node)?.differences.map(fixOf);
+  const patch = (folder: string, node: string) => drift(folder, node)?.differences.map(buildFixPatch);
 
   it('gives the node what the folder has', () => {
     expect(patch('machine: {sysctls: {a: 1, b: 2}}', 'machine: {sysctls: {a: 2, b: 2, c: 3}}')).toEqual([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { matches, readFilter, testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, matches, readFilter } from '../../../source/domain/logs/filter.ts';
 import { noFilter, patternOf } from './naive.ts';
 
 /** Which of the lines pass. @throws Error when there is a problem with the filter */
@@ -52,9 +52,9 @@ describe('readFilter', () => {
 describe('testOf', () => {
   it('scans with the longest text', () => {
     const filter = { ...noFilter, include: [patternOf('/a+/'), patternOf('ab')] };
-    const test = testOf(filter, patternOf('abc'));
+    const test = compileLogFilter(filter, patternOf('abc'));
     expect(test.scan?.length).toBe(3);
     expect(test.include.map(({ length }) => length)).toEqual([2, 0]);
-    expect(testOf(noFilter, null).scan).toBeNull();
+    expect(compileLogFilter(noFilter, null).scan).toBeNull();
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { testOf } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LinePlace } from '../../../source/domain/logs/order.ts';
 import { select } from '../../../source/domain/logs/selection.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
@@ -23,7 +23,7 @@ describe('selection', () => {
       fc.property(memoryBytes, steps, chunks, filters, fc.boolean(), (limit, first, then, filter, withMarks) => {
         const { archive, apply, kept } = createLab(limit);
         for (const step of first) apply(step);
-        const selection = select(archive, testOf(filter.filter, filter.search), { withMarks });
+        const selection = select(archive, compileLogFilter(filter.filter, filter.search), { withMarks });
         for (const [more, budget] of then) {
           for (const step of more) apply(step);
           selection.advance(budget, stepClock());
@@ -49,7 +49,7 @@ describe('selection', () => {
       fc.property(fc.array(turn, { minLength: 1, maxLength: 5 }), (turns) => {
         const archive = createArchive(1e8);
         const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
-        const selection = select(archive, testOf(noFilter, patternOf('/[05]$/')));
+        const selection = select(archive, compileLogFilter(noFilter, patternOf('/[05]$/')));
         const look = (budget: number): boolean => selection.advance(budget, stepClock());
         for (const { lines, budget } of turns) {
           for (let line = 0; line < lines; line++) appendText(archive, ring, `flood error ${ring.next}`, null);
@@ -66,7 +66,7 @@ describe('selection', () => {
 
   it('forgets the older half of a chunk that lost it', () => {
     const archive = createArchive(20_000);
-    const selection = select(archive, testOf(noFilter, patternOf('/[05]$/')), { withMarks: true });
+    const selection = select(archive, compileLogFilter(noFilter, patternOf('/[05]$/')), { withMarks: true });
     const numbers = Array.from({ length: 12 }, (_, number) => number);
     const rings = numbers.map((number) => archive.open(serviceLog(`10.0.0.${number}`, 'etcd')));
     for (const ring of rings) {
@@ -95,7 +95,7 @@ describe('selection', () => {
       fc.property(steps, filters, fc.nat(), (all, filter, chance) => {
         const { archive, apply, kept } = createLab(1e6);
         for (const step of all) apply(step);
-        const selection = select(archive, testOf(filter.filter, filter.search));
+        const selection = select(archive, compileLogFilter(filter.filter, filter.search));
         while (selection.advance(100, stepClock()));
         const lines = kept();
         const at = lines.length === 0 ? 0 : chance % lines.length;
@@ -121,7 +121,7 @@ describe('selection', () => {
       appendText(archive, young, `hit ${'x'.repeat(50)}`, 1_000_000 + line);
       appendText(archive, old, `hit ${'x'.repeat(50)}`, line);
     }
-    const selection = select(archive, testOf(noFilter, patternOf('hit')));
+    const selection = select(archive, compileLogFilter(noFilter, patternOf('hit')));
     expect(selection.before(null, 10)).toEqual([]);
     expect(selection.advance(0, stepClock())).toBe(true);
     const newest = Array.from({ length: 10 }, (_, index) => ({ ring: young, line: 19_999 - index }));
@@ -137,7 +137,7 @@ describe('selection', () => {
     const archive = createArchive(40_000);
     const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
     for (let line = 0; line < 10; line++) appendText(archive, ring, 'hit before', null);
-    const selection = select(archive, testOf(noFilter, patternOf('hit')));
+    const selection = select(archive, compileLogFilter(noFilter, patternOf('hit')));
     for (let line = 0; line < 5000; line++) {
       appendText(archive, ring, line % 2 === 0 ? 'hit' : 'miss', null);
       selection.advance(10, stepClock());
@@ -150,7 +150,7 @@ describe('selection', () => {
     const archive = createArchive(1e8);
     const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, 'x'.repeat(100), null);
-    const selection = select(archive, testOf(noFilter, patternOf('y')));
+    const selection = select(archive, compileLogFilter(noFilter, patternOf('y')));
     let looks = 0;
     const now = (): number => {
       looks++;
@@ -169,10 +169,10 @@ describe('selection', () => {
     const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
     const texts = ['é'.repeat(30_000), '日本 needle', `${'x'.repeat(60_000)} needle`, 'NEEDLE', '\ufeffneedle'];
     for (const text of texts) appendText(archive, ring, text, null);
-    const selection = select(archive, testOf(noFilter, patternOf('needle')));
+    const selection = select(archive, compileLogFilter(noFilter, patternOf('needle')));
     while (selection.advance(1, stepClock()));
     expect(selection.after(null, 9).map(({ line }) => line)).toEqual([1, 2, 3, 4]);
-    const exact = select(archive, testOf(noFilter, patternOf('/^NEED/')));
+    const exact = select(archive, compileLogFilter(noFilter, patternOf('/^NEED/')));
     while (exact.advance(1, stepClock()));
     expect(exact.after(null, 9).map(({ line }) => line)).toEqual([3]);
   });

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { celsiusOf, likelyCpuChips, temperatureMeterOf, trafficMeterOf } from '../../../source/domain/meters/gauges.ts';
+import {
+  likelyCpuChips,
+  parseSensorCelsius,
+  toTemperatureMeter,
+  toTrafficMeter,
+} from '../../../source/domain/meters/gauges.ts';
 import type { FileEntry } from '../../../source/domain/tabs/files.ts';
 
 function sample(at: number, devices: Readonly<Record<string, number>>) {
@@ -15,12 +20,12 @@ function sample(at: number, devices: Readonly<Record<string, number>>) {
 it('takes the rates of the uplink, however busy the devices of pods are', () => {
   const before = sample(0, { lo: 9e9, cilium_vxlan: 9e9, eno1: 1000, 'eno1.20': 1000, bond0: 1000 });
   const now = sample(2000, { lo: 9e10, cilium_vxlan: 9e10, eno1: 3000, 'eno1.20': 3000, bond0: 3000 });
-  expect(trafficMeterOf(before, now)).toEqual({
+  expect(toTrafficMeter(before, now)).toEqual({
     link: 'bond0',
     receivedBitsPerSecond: 8000,
     sentBitsPerSecond: 4000,
   });
-  expect(trafficMeterOf(now, { ...before, at: 4000 })).toBeNull();
+  expect(toTrafficMeter(now, { ...before, at: 4000 })).toBeNull();
 });
 
 it('asks the chip of the CPU first, and no disk', () => {
@@ -35,8 +40,8 @@ it('asks the chip of the CPU first, and no disk', () => {
 });
 
 it('judges a temperature only by the limit of its sensor', () => {
-  const heats = [94, 95, 100].map((celsius) => temperatureMeterOf(celsius, 100).heat);
+  const heats = [94, 95, 100].map((celsius) => toTemperatureMeter(celsius, 100).heat);
   expect(heats).toEqual([null, 'hot', 'critical']);
-  expect(temperatureMeterOf(99.6, null)).toEqual({ celsius: 100, heat: null });
-  expect(['54125', '0', '-273150', '255000', 'x'].map(celsiusOf)).toEqual([54.125, null, null, null, null]);
+  expect(toTemperatureMeter(99.6, null)).toEqual({ celsius: 100, heat: null });
+  expect(['54125', '0', '-273150', '255000', 'x'].map(parseSensorCelsius)).toEqual([54.125, null, null, null, null]);
 });

@@ -1,29 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { graphOf, type Meters, noMeters } from '../../../source/domain/meters/meters.ts';
+import { buildLoadGraph, type Meters, noMeters } from '../../../source/domain/meters/meters.ts';
 import { withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
 import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 
 const ending = (minute: number, values: readonly number[]): Meters => metersEnding('a', values, { minute });
-const cpu = (meters: Meters, columns: number, address = 'a') => graphOf(meters, address, 'cpu', columns).values;
+const cpu = (meters: Meters, columns: number, address = 'a') => buildLoadGraph(meters, address, 'cpu', columns).values;
 const times = (count: number, value: number): number[] => Array(count).fill(value);
 
 describe('a graph', () => {
   it('has one column per minute after a first start', () => {
-    const graph = graphOf(ending(1000, [10, 0, 30]), 'a', 'cpu', 5);
+    const graph = buildLoadGraph(ending(1000, [10, 0, 30]), 'a', 'cpu', 5);
     expect(graph).toEqual({ values: [null, null, 10, 0, 30], minutes: 5 });
     expect(cpu(noMeters, 2)).toEqual([null, null]);
   });
 
   it('spans more time as the history grows, up to the limit', () => {
     const span = (minutes: number, max?: number) =>
-      graphOf(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, max).minutes;
+      buildLoadGraph(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, max).minutes;
     expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 24, 60, 480, 60]);
   });
 
   it('shows a short outage in a wide column, but not a short time without a reading', () => {
     const values = [...times(20, 8), unmeasuredMark, ...times(9, 8), awayMark, ...times(9, 8)];
-    expect(graphOf(ending(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
+    expect(buildLoadGraph(ending(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
   });
 
   it('changes only its newest column within the time of one column', () => {

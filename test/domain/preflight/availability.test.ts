@@ -3,7 +3,7 @@ import type { EtcdSummary, MemberCondition } from '../../../source/domain/etcd.t
 import type { NodeRecord, Role } from '../../../source/domain/node.ts';
 import { meanwhile } from '../../../source/domain/preflight/availability.ts';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
-import { quorumOf } from '../../../source/domain/quorum.ts';
+import { computeQuorum } from '../../../source/domain/quorum.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 type Fault = 'lost' | 'learner' | 'lost learner';
@@ -25,7 +25,7 @@ function etcdOf(faults: readonly (Fault | undefined)[]): EtcdSummary {
     memberCount: members.length,
     learners: members.length - voting.length,
     healthyVoters,
-    quorum: quorumOf(voting.length, healthyVoters),
+    quorum: computeQuorum(voting.length, healthyVoters),
     alarms: [],
     leaderId: 'm1',
     notAllowed: false,

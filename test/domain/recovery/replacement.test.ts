@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { memberIdOf } from '../../../source/domain/etcd.ts';
+import { findEtcdMemberId } from '../../../source/domain/etcd.ts';
 import type { MemberView } from '../../../source/domain/etcd-members.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import {
@@ -22,7 +22,7 @@ const remains: Remains = {
   member,
   listed: ['b985', 'dfd3'],
   objects: ok([object('m1mac'), object('intel', true)]),
-  blockersOf: () => [],
+  findBlockers: () => [],
 };
 const ready = { objects: ok([object('m1mac', true)]) };
 const waited = { waitsSince: 0 };
@@ -63,7 +63,7 @@ it('needs the member list, except for a worker', () => {
 });
 
 it('checks the last step before the first', () => {
-  expect(stepsFor({ blockersOf: ({ kind }) => (kind === 'delete node' ? ['no'] : []) })).toEqual(['refused']);
+  expect(stepsFor({ findBlockers: ({ kind }) => (kind === 'delete node' ? ['no'] : []) })).toEqual(['refused']);
 });
 
 it('also finds the Node object by its address', () => {
@@ -96,6 +96,6 @@ it('the member of its successor is not its own, also under the same name', () =>
   const { facts, ...node } = homelabNode('m1mac');
   const announced = { hostname: 'm1mac', role: 'controlplane', addresses: ['192.168.1.103'] } as const;
   const silent = { ...node, announced, facts: { ...facts, etcdMemberId: loading, etcdStatus: loading } };
-  expect(memberIdOf(silent, [successor])).toBeNull();
-  expect(memberIdOf({ ...silent, announced: { ...announced, addresses: [] } }, [successor])).toBe('a4');
+  expect(findEtcdMemberId(silent, [successor])).toBeNull();
+  expect(findEtcdMemberId({ ...silent, announced: { ...announced, addresses: [] } }, [successor])).toBe('a4');
 });

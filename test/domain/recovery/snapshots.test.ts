@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { MemberView } from '../../../source/domain/etcd-members.ts';
 import {
   abandoned,
-  backupsOf,
   chooseBackup,
   explainForeignSnapshot,
   hasWholeCopy,
+  listClusterBackups,
   mayBeSnapshot,
   newerBackup,
   snapshotSources,
@@ -30,7 +30,7 @@ it('the snapshots of a cluster are those with its CA, and old ones with its name
   const unknown = [nameOf(0, 5, { ...homelab, name: 'talos-default', key: null }), 'etcd.db', 'etcd-monday.db.age'];
   const others = [nameOf(0, 5, namesake), 'secrets.yaml', 'etcd.db.1-a.decrypted', unfinishedName(homelab, first)];
   const files = [...others, ...unknown, ...own.toReversed()];
-  expect(backupsOf(files, homelab)).toMatchObject([
+  expect(listClusterBackups(files, homelab)).toMatchObject([
     { file: own[0], at: first, revision: 5, isProven: false },
     { file: own[1], revision: 6, isProven: true },
     { file: own[2], revision: 0, isProven: true },
@@ -88,7 +88,7 @@ describe('whom to ask', () => {
 
 describe('the snapshot to restore', () => {
   const of = (...revisions: readonly number[]) =>
-    backupsOf(
+    listClusterBackups(
       revisions.map((revision, at) => nameOf(at, revision)),
       homelab,
     );
@@ -104,13 +104,13 @@ describe('the snapshot to restore', () => {
   });
 
   it('is not one that only a wrong clock made the newest', () => {
-    const chosen = chooseBackup(backupsOf([nameOf(1, 7), nameOf(400, 5)], homelab), [], now);
+    const chosen = chooseBackup(listClusterBackups([nameOf(1, 7), nameOf(400, 5)], homelab), [], now);
     expect(chosen).toEqual({ file: nameOf(1, 7), why: expect.stringContaining('Dated in the future') });
     expect(chosen?.why).not.toContain('restored');
   });
 
   it('comes with its doubts: an old name, and newer files of an unknown cluster', () => {
-    const own = backupsOf([nameOf(1, 7, { ...homelab, key: null })], homelab);
+    const own = listClusterBackups([nameOf(1, 7, { ...homelab, key: null })], homelab);
     const unknown = [
       { file: 'etcd-older.db', at: first },
       { file: 'etcd-newer.db', at: now },
@@ -144,7 +144,7 @@ it('a snapshot without any node of this cluster is probably of another one', () 
 describe('what earlier restores have saved', () => {
   const saved = (days: number, revision: number, owner: Parameters<typeof backupName>[0] = homelab): string =>
     occasionName(owner, { at: first + days * day, revision }, 'wipe');
-  const superseded = (...files: string[]) => supersededSaves(backupsOf(files, homelab), first + 100 * day);
+  const superseded = (...files: string[]) => supersededSaves(listClusterBackups(files, homelab), first + 100 * day);
 
   it('is deleted, except for the files of the last restore', () => {
     expect(superseded(saved(0, 6), saved(0.1, 5), saved(50, 9), saved(50.5, 8))).toEqual([saved(0, 6), saved(0.1, 5)]);

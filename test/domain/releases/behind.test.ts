@@ -7,7 +7,7 @@ import {
   listDateText,
   talosBehind,
 } from '../../../source/domain/releases/behind.ts';
-import { isDue, releaseNoticeOf } from '../../../source/domain/releases/notices.ts';
+import { buildReleaseNotice, isDue } from '../../../source/domain/releases/notices.ts';
 import { extendReleases, type ReleaseTable } from '../../../source/domain/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
@@ -37,7 +37,7 @@ it.each([
   ['v1.14.0-rc.1', 'Talos v1.14.0-rc.1 has no known newer patch', false],
 ])('says how far Talos %s is behind', (version, text, is) => {
   const behind = talosBehind(version, table, now);
-  expect(behind && [behindText(behind), isDue(releaseNoticeOf(behind, []))]).toEqual([text, is]);
+  expect(behind && [behindText(behind), isDue(buildReleaseNotice(behind, []))]).toEqual([text, is]);
 });
 
 it('gives an exact number only from a recent list', () => {

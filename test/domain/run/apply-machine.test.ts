@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advance } from '../../../source/domain/run/machine.ts';
-import { trialEndOf } from '../../../source/domain/run/trial.ts';
+import { getTrialDeadline } from '../../../source/domain/run/trial.ts';
 import { beforeApply, has } from './apply-lab.ts';
 import type { Recorder } from './recorder.ts';
 import { silent } from './run-lab.ts';
@@ -35,8 +35,8 @@ describe('a trial that somebody else ends', () => {
     run.see(has('new', 'new'));
     const { nodes } = run.state();
     expect(nodes[0]?.reasons[0]).toMatch(/^somebody else .* made the new one permanent: it does not revert/);
-    expect(choicesOf(run.state())).toEqual(['keep', 'skip', 'abort']);
-    expect(trialEndOf(run.state(), 0)).toBeNull();
+    expect(listAvailableChoices(run.state())).toEqual(['keep', 'skip', 'abort']);
+    expect(getTrialDeadline(run.state(), 0)).toBeNull();
     run.choose('keep');
     run.check({ before: beforeApply('trial') });
     run.confirm();
@@ -52,7 +52,7 @@ describe('a trial that somebody else ends', () => {
     run.see(has('theirs', 'old'));
     run.see(onTrial);
     expect(run.state().nodes[0]).toMatchObject({ condition: 'on trial, without an end' });
-    expect(trialEndOf(run.state(), 0)).toBeNull();
+    expect(getTrialDeadline(run.state(), 0)).toBeNull();
   });
 
   it('ends the countdown also while the run is paused', () => {
@@ -61,7 +61,7 @@ describe('a trial that somebody else ends', () => {
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
     run.see(has('theirs', 'theirs'));
     expect(run.state()).toMatchObject({ phase: 'failed' });
-    expect(trialEndOf(run.state(), 0)).toBeNull();
+    expect(getTrialDeadline(run.state(), 0)).toBeNull();
   });
 
   it('asks again if it was a false alarm', () => {
@@ -131,7 +131,7 @@ describe('a talosctl that is gone without an exit code', () => {
     run.send({ type: 'time is up', address, ticket });
     expect(run.state().phase).toBe('failed');
     expect(run.state().nodes[0]).toMatchObject({ condition: 'staged' });
-    expect(choicesOf(run.state())).toContain('reboot');
+    expect(listAvailableChoices(run.state())).toContain('reboot');
   });
 });
 

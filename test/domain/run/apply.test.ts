@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Method } from '../../../source/domain/apply/change.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { Action, Before, Observation, RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { describeRunPhase } from '../../../source/domain/run/words.ts';
@@ -56,7 +56,7 @@ describe('a configuration on trial', () => {
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
     run.check();
     expect(run.state()).toMatchObject({ phase: 'confirming', action: 'keep' });
-    expect(choicesOf(run.state())).toEqual(['revert', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['revert', 'abort']);
     step(run, 0, configured);
     expect(run.state()).toMatchObject(ends('done', 'configured'));
     expect(describeRunPhase(run.state())).toBe('complete: 1 node configured');
@@ -84,7 +84,7 @@ describe('a configuration on trial', () => {
     trialOver(run);
     run.see(asBefore);
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'reverted' }] });
-    expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
   });
 
   it('may cut the node off: it comes back by itself', () => {
@@ -116,7 +116,7 @@ describe('a configuration on trial', () => {
       phase: 'failed',
       nodes: [{ condition: 'on trial, without an end' }],
     });
-    expect(choicesOf(run.state())).toEqual(['keep', 'reboot', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['keep', 'reboot', 'skip', 'abort']);
     run.choose('keep');
     run.check();
     step(run, 0, configured);
@@ -145,7 +145,7 @@ describe('a staged configuration', () => {
     const run = open('staged');
     step(run, 0, has('old', 'new'));
     run.check();
-    expect(choicesOf(run.state())).toEqual(['skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['skip', 'abort']);
     run.choose('skip');
     expect(run.state()).toMatchObject(ends('skipped', 'staged'));
     expect(started(run)).toEqual(['apply']);
@@ -174,7 +174,7 @@ it('a node that refuses its configuration is untouched, and can be tried again',
   const run = open('trial');
   step(run, 1, asBefore);
   expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'untouched' }] });
-  expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
+  expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
 });
 
 /** Runs to the end of each way, as events. */
@@ -228,7 +228,7 @@ function applyEvent(draw: Draw, state: RunState, past: readonly RunEvent[]): Run
     return { type: 'trial over', address, ticket: state.step?.ticket ?? -1 };
   }
   if (event.type !== 'chosen' || draw.nth % 2 === 0) return event;
-  const offered = choicesOf(state).filter((choice) => choice !== 'abort');
+  const offered = listAvailableChoices(state).filter((choice) => choice !== 'abort');
   return { ...event, choice: offered[draw.nth % offered.length] ?? 'retry' };
 }
 
@@ -251,7 +251,7 @@ function holdAll(previous: RunState, event: RunEvent, { state, effects }: Return
     const isLeft = own.state === 'skipped' || own.state === 'failed';
     hold(!isLeft || own.condition !== 'configured' || index === state.at, 'what is configured is done');
   });
-  if (state.phase === 'failed') hold(choicesOf(state).length > 1, 'a way on');
+  if (state.phase === 'failed') hold(listAvailableChoices(state).length > 1, 'a way on');
   hold(describeRunPhase(state) !== '', 'words for where it stands');
 }
 

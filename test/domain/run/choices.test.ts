@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import type { Choice, Condition, RunPlan } from '../../../source/domain/run/types.ts';
 import {
   type Drive,
@@ -190,7 +190,7 @@ describe('choicesOf a failure', () => {
     const run = working(steps, runPlan(plan));
     expect(run.state().phase).toBe('failed');
     expect(run.state().nodes[0]?.condition).toBe(condition);
-    expect(choicesOf(run.state())).toEqual(choices);
+    expect(listAvailableChoices(run.state())).toEqual(choices);
   });
 
   it('offers a rollback if a new schematic of the same version does not work, and verifies it by the schematic', () => {
@@ -201,7 +201,7 @@ describe('choicesOf a failure', () => {
       late.see(broken);
       late.timeIsUp();
     }, runPlan({ nodes }));
-    expect(choicesOf(run.state())).toEqual(['watch', 'rollback', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['watch', 'rollback', 'skip', 'abort']);
     run.choose('rollback');
     run.toQuestion({ schematic: 'bbbb', bootId: 'boot-2', bootMarker: 'marker-2' });
     run.confirm();
@@ -218,22 +218,22 @@ describe('choicesOf a failure', () => {
       late.see(upgraded);
     });
     expect(run.state().phase).toBe('failed');
-    expect(choicesOf(run.state())).toEqual(['watch', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['watch', 'abort']);
   });
 });
 
 describe('choicesOf the rest', () => {
   it('lets an untouched node be skipped, and the run be aborted everywhere', () => {
     const run = drive();
-    expect(choicesOf(run.state())).toEqual(['abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['abort']);
     run.toQuestion();
-    expect(choicesOf(run.state())).toEqual(['skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['skip', 'abort']);
     run.confirm();
-    expect(choicesOf(run.state())).toEqual(['end talosctl', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['end talosctl', 'abort']);
     run.end(exit(0), 'yes');
-    expect(choicesOf(run.state())).toEqual(['stop waiting', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['stop waiting', 'abort']);
     run.choose('abort');
-    expect(choicesOf(run.state())).toEqual([]);
+    expect(listAvailableChoices(run.state())).toEqual([]);
   });
 });
 
@@ -250,7 +250,7 @@ describe('a node that is waited for after its talosctl', () => {
       phase: 'failed',
       nodes: [{ condition: 'perhaps installed' }, {}, {}],
     });
-    expect(choicesOf(run.state())).toContain('retry');
+    expect(listAvailableChoices(run.state())).toContain('retry');
   });
 
   it('does not answer, where it was not seen since', () => {
@@ -309,7 +309,7 @@ describe('leftRunningOf', () => {
       left: ['talosctl of m1mac was left running and may still run'],
     },
   ])('tells of $title, also when the run is aborted', ({ run, left }) => {
-    expect(leftRunningOf(run.state())).toEqual(left);
+    expect(describeRunLeftovers(run.state())).toEqual(left);
     run.choose('abort');
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', reasons: left });
   });

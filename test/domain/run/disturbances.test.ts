@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { type ClusterObservation, disturbancesOf, observeCluster } from '../../../source/domain/run/disturbances.ts';
+import { type ClusterObservation, listDisturbances, observeCluster } from '../../../source/domain/run/disturbances.ts';
 import { denied, type FactOverrides, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 
@@ -33,7 +33,7 @@ const rebooted = 'cp-2 has rebooted: somebody else may be upgrading';
 
 describe('disturbancesOf', () => {
   it('is none where nothing has changed', () => {
-    expect(disturbancesOf(baseline, lookAt(nodes), null)).toEqual([]);
+    expect(listDisturbances(baseline, lookAt(nodes), null)).toEqual([]);
   });
 
   it.each([
@@ -43,11 +43,11 @@ describe('disturbancesOf', () => {
     ['another boot', withFacts(1, status('running', '2026-11-23T01:00:00Z')), [rebooted]],
     ['a cordon', withFacts(1, cordon(true)), ['cp-2 was cordoned: somebody else may be about to upgrade it']],
   ])('names %s of another node, not of the one at work', (_, now, reasons) => {
-    expect(disturbancesOf(baseline, lookAt(now), null)).toEqual(reasons);
-    expect(disturbancesOf(baseline, lookAt(now), '10.0.0.3')).toEqual(reasons);
-    expect(disturbancesOf(baseline, lookAt(now), '10.0.0.2')).toEqual([]);
+    expect(listDisturbances(baseline, lookAt(now), null)).toEqual(reasons);
+    expect(listDisturbances(baseline, lookAt(now), '10.0.0.3')).toEqual(reasons);
+    expect(listDisturbances(baseline, lookAt(now), '10.0.0.2')).toEqual([]);
     // It is no news any more once it is in the baseline.
-    expect(disturbancesOf(lookAt(now), lookAt(now), null)).toEqual([]);
+    expect(listDisturbances(lookAt(now), lookAt(now), null)).toEqual([]);
   });
 
   it.each([
@@ -59,13 +59,13 @@ describe('disturbancesOf', () => {
     ['a node that is gone', nodes.slice(0, 3)],
   ])('is none for %s', (_, now) => {
     const looked = observeCluster(now, makeInput({ nodes }).etcd);
-    expect(disturbancesOf(baseline, looked, null)).toEqual([]);
-    expect(disturbancesOf(looked, baseline, null)).toEqual([]);
+    expect(listDisturbances(baseline, looked, null)).toEqual([]);
+    expect(listDisturbances(looked, baseline, null)).toEqual([]);
   });
 
   it('is none for a cordon that was there, or is lifted', () => {
     const cordoned = lookAt(withFacts(1, cordon(true)));
-    expect(disturbancesOf(cordoned, baseline, null)).toEqual([]);
+    expect(listDisturbances(cordoned, baseline, null)).toEqual([]);
   });
 });
 
@@ -81,7 +81,7 @@ describe('a control plane that is cut off', () => {
 
   it('is not mistaken for another one, whose member could not be read because of it', () => {
     const isAboutMember = (reason: string): boolean => reason.includes('cp-2');
-    const blamed = (now: readonly NodeRecord[]) => disturbancesOf(baseline, lookAt(now), null).filter(isAboutMember);
+    const blamed = (now: readonly NodeRecord[]) => listDisturbances(baseline, lookAt(now), null).filter(isAboutMember);
     expect(blamed(unread)).toEqual(['the etcd member of cp-2 is no longer healthy']);
     expect(blamed(cutOff)).toEqual([]);
   });
@@ -90,7 +90,7 @@ describe('a control plane that is cut off', () => {
 describe('the quorum', () => {
   const lost = 'etcd has lost its quorum: 1 of 3 healthy, 2 needed';
   const quorumIn = (now: readonly NodeRecord[], at: string | null, before = baseline) =>
-    disturbancesOf(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
+    listDisturbances(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
 
   it('is lost where another member goes while one is at work', () => {
     expect(quorumIn(silent(0, 1), '10.0.0.1')).toEqual([lost]);
@@ -103,7 +103,7 @@ describe('the quorum', () => {
     const now = nodes.map((node, at) =>
       at === 1 || at === 2 ? { ...node, contact: { ...failingContact(2), since: readAt - 1 } } : node,
     );
-    expect(disturbancesOf(baseline, lookAt(now), '10.0.0.2')).toEqual([
+    expect(listDisturbances(baseline, lookAt(now), '10.0.0.2')).toEqual([
       'only 1 of 3 etcd members could be read',
       'cp-3 stopped responding',
     ]);
@@ -118,9 +118,9 @@ describe('the quorum', () => {
         return { ...node, facts: { ...node.facts, etcdStatus: stopped } };
       });
     const reason = 'the etcd member of cp-2 is no longer healthy';
-    expect(disturbancesOf(baseline, lookAt(ill(1)), null)).toEqual([reason]);
-    expect(disturbancesOf(lookAt(ill(1)), lookAt(ill(1)), null)).toEqual([]);
-    expect(disturbancesOf(baseline, lookAt(ill(1)), '10.0.0.1')).toEqual([]);
+    expect(listDisturbances(baseline, lookAt(ill(1)), null)).toEqual([reason]);
+    expect(listDisturbances(lookAt(ill(1)), lookAt(ill(1)), null)).toEqual([]);
+    expect(listDisturbances(baseline, lookAt(ill(1)), '10.0.0.1')).toEqual([]);
   });
 
   it('is no news where it was lost before', () => {
@@ -138,8 +138,8 @@ describe('the quorum', () => {
     const ill = [{ ...one, facts: { ...one.facts, etcdStatus: leaderless } }];
     const look = observeCluster(ill, summarizeEtcd(ill, members));
     const before = observeCluster([one], summarizeEtcd([one], members));
-    expect(disturbancesOf(before, look, one.address)).toEqual([]);
-    expect(disturbancesOf(before, look, null)).toEqual(['etcd has lost its quorum: 0 of 1 healthy, 1 needed']);
+    expect(listDisturbances(before, look, one.address)).toEqual([]);
+    expect(listDisturbances(before, look, null)).toEqual(['etcd has lost its quorum: 0 of 1 healthy, 1 needed']);
   });
 
   it('survives an election while the leader is at work', () => {
@@ -155,6 +155,6 @@ describe('the quorum', () => {
   it('is not known without the list of members', () => {
     const look = observeCluster(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
     expect(look.voters).toBeNull();
-    expect(disturbancesOf(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
+    expect(listDisturbances(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
   });
 });

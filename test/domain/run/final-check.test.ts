@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { baselineOf, type FinalRound, newProblems, nextFinalRound } from '../../../source/domain/run/final-check.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import {
+  buildProblemBaseline,
+  type FinalRound,
+  newProblems,
+  nextFinalRound,
+} from '../../../source/domain/run/final-check.ts';
 import { begin } from '../../../source/domain/run/machine.ts';
 import { overridesIn } from '../../../source/domain/run/overrides.ts';
 import { areOverridesOver } from '../../../source/domain/run/recheck.ts';
@@ -41,7 +46,7 @@ describe('after the last node', () => {
     const run = afterLastNode();
     run.find(['photos is rebuilding'], false);
     expect(run.send({ type: 'resumed' }).effects).toMatchObject([{ type: 'final check' }]);
-    expect(choicesOf(run.state())).toEqual(['stop waiting', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['stop waiting', 'abort']);
     run.choose('stop waiting');
     expect([run.state().phase, hasSucceeded(run.state())]).toEqual(['ended', false]);
   });
@@ -67,7 +72,7 @@ describe('after the last node', () => {
       makeInput({
         nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
       });
-    const { state } = begin({ ...plan, baseline: baselineOf(silent(1)) });
+    const { state } = begin({ ...plan, baseline: buildProblemBaseline(silent(1)) });
     expect([newProblems(state, silent(1)), newProblems(state, silent(2))]).toEqual([[], ['w-1 is not responding']]);
   });
 });

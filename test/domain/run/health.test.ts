@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Service } from '../../../source/domain/node.ts';
-import { observationOf } from '../../../source/domain/run/health.ts';
+import { buildObservation } from '../../../source/domain/run/health.ts';
 
 const service = (id: string, state: string, health: Service['health'] = '?'): Service => ({
   id,
@@ -22,7 +22,7 @@ const whole = {
 
 describe('observationOf', () => {
   it('has everything that was told', () => {
-    expect(observationOf(whole)).toEqual({
+    expect(buildObservation(whole)).toEqual({
       answers: true,
       version: 'v1.13.9',
       bootId: 'boot',
@@ -39,7 +39,7 @@ describe('observationOf', () => {
   });
 
   it('has null for what was not told, and for a node that Kubernetes does not know', () => {
-    expect(observationOf({ bootId: 'boot', kubernetes: null, member: null })).toEqual({
+    expect(buildObservation({ bootId: 'boot', kubernetes: null, member: null })).toEqual({
       answers: true,
       version: null,
       bootId: 'boot',
@@ -56,8 +56,8 @@ describe('observationOf', () => {
   });
 
   it('answers by its own word only: what the others say of its member is none', () => {
-    expect(observationOf({ member: 'behind' }).answers).toBe(false);
-    expect(observationOf({ kubernetes: null, member: 'not known' }).answers).toBe(true);
+    expect(buildObservation({ member: 'behind' }).answers).toBe(false);
+    expect(buildObservation({ kubernetes: null, member: 'not known' }).answers).toBe(true);
   });
 
   it('names the services that are not up', () => {
@@ -72,7 +72,7 @@ describe('observationOf', () => {
       service('trustd', 'Preparing'),
       service('udevd', 'Stopping'),
     ];
-    const { servicesDown } = observationOf({ ...whole, services });
+    const { servicesDown } = buildObservation({ ...whole, services });
     expect(servicesDown).toEqual(['etcd', 'kubelet', 'cri', 'trustd', 'udevd']);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { choicesOf, getAutoConfirmation } from '../../../source/domain/run/choices.ts';
-import { nextOf, reportOf } from '../../../source/domain/run/report.ts';
+import { getAutoConfirmation, listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
 import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
@@ -80,7 +80,7 @@ describe('a new image', () => {
     run.see({ ...has('old', 'old'), lacks: missing });
     expect(run.state().nodes[0]).toMatchObject({ state: 'failed', condition: 'reverted' });
     expect(run.state().nodes[0]?.reasons).toEqual(['during the trial: it exited', `during the trial: ${missing}`]);
-    expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
   });
 });
 
@@ -96,7 +96,7 @@ it('a configuration whose static pods are not well can be kept only by somebody 
   run.see({ ...onTrial, lacks: ['not ready: web'] });
   expect(run.state()).toMatchObject({ phase: 'working', action: 'apply' });
   run.choose('stop waiting');
-  expect(choicesOf(run.state())).toEqual(['watch', 'keep', 'abort']);
+  expect(listAvailableChoices(run.state())).toEqual(['watch', 'keep', 'abort']);
 });
 
 it('a cordon of a drain that was interrupted is taken away afterwards', () => {
@@ -182,8 +182,10 @@ it('the next step of the path is a Talos upgrade only after all nodes have this 
   const state = asked('kube-apiserver').state();
   const plan = { ...state.plan, task: { ...task('kubelet'), upgrade, overrides: [] } as RunTask };
   const nodes = state.nodes.map((node) => ({ ...node, state: 'done' as const }));
-  expect(nextOf({ ...state, plan, nodes, outcome: 'complete' })).toMatch(/run: talos-tui upgrade --to v1\.14\.8, then/);
-  expect(nextOf({ ...state, plan })).toMatch(/run: talos-tui upgrade-k8s --to v1\.37\.1$/);
+  expect(describeNextUpgradeStep({ ...state, plan, nodes, outcome: 'complete' })).toMatch(
+    /run: talos-tui upgrade --to v1\.14\.8, then/,
+  );
+  expect(describeNextUpgradeStep({ ...state, plan })).toMatch(/run: talos-tui upgrade-k8s --to v1\.37\.1$/);
 });
 
 it('a step that is done tells its part and its time, not the version of Talos', () => {
@@ -219,7 +221,7 @@ describe('a step that the user has stopped waiting for', () => {
     const times = { startedAt: 0, endedAt: 0, entries: run.entries() };
     const alsoLeft = ['Downgrade it.'];
     const markdown = reportMarkdown(
-      reportOf({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft }),
+      buildRunReport({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft }),
       alsoLeft,
     );
     expect(markdown).toContain('## To undo\n\nDowngrade it.');

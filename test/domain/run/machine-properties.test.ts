@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { Advance, Before, Observation, RunEvent, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
@@ -143,7 +143,7 @@ function holdStill({ previous, event, now }: Move): void {
 function holdFailure({ previous, now, seen }: Move): void {
   const { state } = now;
   const own = state.nodes[state.at];
-  const choices = choicesOf(state);
+  const choices = listAvailableChoices(state);
   if (state.phase !== 'failed' || !own) return;
   hold(own.state === 'failed', 'the node has failed');
   if (previous.phase === 'working') hold(own.condition !== 'upgraded', 'a failure has a name');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { choicesOf, getConfirmationWord } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { RunEvent } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
@@ -268,7 +268,7 @@ describe('a step', () => {
     run.send({ type: 'not started', address: first, reason: 'no such program', ticket });
     expect(run.state()).toMatchObject({ phase: 'failed', step: null, reasons: ['no such program'] });
     expect(run.state().nodes[0]).toMatchObject({ condition: 'untouched', starts: 0, confirmations: 1 });
-    expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
     run.choose('retry');
     expect(typesOf(run)).toEqual(['check']);
   });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-words.ts';
 import { kinds } from '../../../source/domain/run/kinds.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
-import { reportOf } from '../../../source/domain/run/report.ts';
+import { buildRunReport } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import { taskAt } from '../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
@@ -61,7 +61,7 @@ it('no order of events starts two at once, or one that was not confirmed', () =>
         now = next;
       }
       expect(replayRun(plan, past)).toEqual(now.state);
-      if (now.state.phase === 'failed') hold(choicesOf(now.state).length > 0, 'a way on');
+      if (now.state.phase === 'failed') hold(listAvailableChoices(now.state).length > 0, 'a way on');
       hold(describeRunPhase(now.state) !== '', 'words for where it stands');
     }),
     { numRuns: 2500 },
@@ -107,7 +107,7 @@ describe('a reboot of three nodes', () => {
     run.end(exit(0), 'not known');
     run.see(upgraded);
     expect(run.state()).toMatchObject({ phase: 'failed' });
-    expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
     run.choose('retry');
     expect(run.effects()).toEqual([expect.objectContaining({ type: 'check', action: 'reboot' })]);
   });
@@ -124,7 +124,7 @@ it.each([
   run.timeIsUp();
   expect(run.state()).toMatchObject({ phase: 'failed' });
   run.see(now);
-  expect(choicesOf(run.state())).toEqual(['watch', 'abort']);
+  expect(listAvailableChoices(run.state())).toEqual(['watch', 'abort']);
   run.choose('watch');
   run.see(now);
   expect(run.state().nodes[0]).toMatchObject({
@@ -177,7 +177,7 @@ describe('a reset', () => {
     run.toQuestion();
     run.confirm();
     run.choose('abort');
-    const report = reportOf({
+    const report = buildRunReport({
       state: run.state(),
       journal: '/state/j.jsonl',
       startedAt: 0,
@@ -196,7 +196,7 @@ describe('a reset', () => {
     const remove = (address: string) => ({ address, words: `remove the member of ${address}` });
     const afterwards = ['10.0.0.3', '10.0.0.2'].map(remove);
     const left = (run: ReturnType<typeof drive>) =>
-      reportOf({
+      buildRunReport({
         state: run.state(),
         journal: '/j',
         startedAt: 0,

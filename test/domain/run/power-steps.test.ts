@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { nodeSteps } from '../../../source/domain/run/node-steps.ts';
-import { followedCommandOf, type ReportedProgress } from '../../../source/domain/run/progress.ts';
+import { getCommandTraits, type ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -27,7 +27,7 @@ function recorded(version: string, action: 'reboot' | 'shutdown' | 'reset', unti
   if (!recording) throw new Error(`no ${action} in ${version}`);
   const { stderr, argv } = recording;
   const end = until === undefined ? stderr.length : stderr.indexOf(until) + until.length;
-  const following = createUpgradeProgress(followedCommandOf(action, argv), 0);
+  const following = createUpgradeProgress(getCommandTraits(action, argv), 0);
   following.push('stderr', stderr.slice(0, end), 1000);
   if (until === undefined) following.end(2000);
   return { told: following.progress(), argv };

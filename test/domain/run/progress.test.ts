@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { upgradeCommand } from '../../../source/domain/preflight/planned-commands.ts';
 import {
   type FollowedCommand,
-  followedCommandOf,
-  installedOf,
+  getCommandTraits,
+  inferInstalled,
   isLostInDrain,
 } from '../../../source/domain/run/progress.ts';
 import type { Action, Installed, StepEnd } from '../../../source/domain/run/types.ts';
@@ -24,13 +24,13 @@ it.each([
   ['an older node', { ...base, nodeVersion: 'v1.12.4' }, byNode],
   ['a node that would wipe itself', { ...base, nodeVersion: 'v1.6.4' }, byNode],
 ])('follows an upgrade by %s', (_, input, followed) => {
-  expect(followedCommandOf('upgrade', upgradeCommand(input) ?? [])).toEqual(followed);
+  expect(getCommandTraits('upgrade', upgradeCommand(input) ?? [])).toEqual(followed);
 });
 
 it('follows a rollback as the reboot that it is', () => {
   const reboot = { action: 'reboot', generation: 'legacy', isDrained: false };
-  expect(followedCommandOf('rollback', ['rollback'])).toEqual(reboot);
-  expect(followedCommandOf('reboot', ['reboot', '--wait', '--timeout', '30m'])).toEqual(reboot);
+  expect(getCommandTraits('rollback', ['rollback'])).toEqual(reboot);
+  expect(getCommandTraits('reboot', ['reboot', '--wait', '--timeout', '30m'])).toEqual(reboot);
 });
 
 const upgrade: FollowedCommand = { action: 'upgrade', generation: 'client-driven', isDrained: true };
@@ -42,7 +42,7 @@ function installedBy(command: FollowedCommand, output: string, end: StepEnd, act
   const following = createUpgradeProgress(command, 0);
   following.push('stderr', output, 1);
   following.end(2);
-  return installedOf(following.progress(), action, end);
+  return inferInstalled(following.progress(), action, end);
 }
 
 /** Every recorded upgrade, with what it left on the disk. */

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type AuditLine, changesIn } from '../../../source/domain/history.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
-import { conditionOf, describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
+import { describeRunNode, describeRunPhase, describeStepCondition } from '../../../source/domain/run/words.ts';
 import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { nodeRows } from '../../../source/ui/run/node-lines.ts';
@@ -36,16 +36,16 @@ describe('a real upgrade that did not boot', () => {
 
   it('offers a rollback and no retry while the broken version is the default', () => {
     const state = replayed(journal, 'v1.13.5');
-    expect(conditionOf(state, 0).heading).toMatch(/^Back on v1.13.4 for this boot only/);
-    expect(choicesOf(state)).toEqual(['rollback', 'skip', 'abort']);
-    expect(leftRunningOf(state).join()).toMatch(/starts v1.13.5 again.* rollback$/);
+    expect(describeStepCondition(state, 0).heading).toMatch(/^Back on v1.13.4 for this boot only/);
+    expect(listAvailableChoices(state)).toEqual(['rollback', 'skip', 'abort']);
+    expect(describeRunLeftovers(state).join()).toMatch(/starts v1.13.5 again.* rollback$/);
   });
 
   it('says that Talos returned only if the default shows it, and offers no rollback otherwise', () => {
     const [returned, unknown] = [replayed(journal, 'v1.13.4'), replayed(journal)];
-    expect(conditionOf(returned, 0).heading).toContain('Talos returned');
-    expect(conditionOf(unknown, 0).heading).not.toContain('Talos returned');
-    for (const state of [returned, unknown]) expect(choicesOf(state)).toEqual(['retry', 'skip', 'abort']);
+    expect(describeStepCondition(returned, 0).heading).toContain('Talos returned');
+    expect(describeStepCondition(unknown, 0).heading).not.toContain('Talos returned');
+    for (const state of [returned, unknown]) expect(listAvailableChoices(state)).toEqual(['retry', 'skip', 'abort']);
   });
 });
 

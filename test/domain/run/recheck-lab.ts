@@ -1,5 +1,5 @@
 import { begin } from '../../../source/domain/run/machine.ts';
-import { runPlanOf } from '../../../source/domain/run/plan-run.ts';
+import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheck } from '../../../source/domain/run/recheck.ts';
 import type { Rechecked } from '../../../source/domain/run/recheck-power.ts';
 import type { Action, Before, NodeState, RunNode, RunPlan, RunState } from '../../../source/domain/run/types.ts';
@@ -13,7 +13,7 @@ export const options = { soak: 0, gateCommand: null, gateRetries: 20 };
 /** The run of the plan that follows from a cluster. */
 export function planFrom(cluster: InputOptions = {}): RunPlan {
   const input = makeInput(cluster);
-  const plan = runPlanOf(makePlan(input), input, options);
+  const plan = buildUpgradeRunPlan(makePlan(input), input, options);
   if (!plan) throw new Error(`no run: ${makePlan(input).verdict}`);
   return plan;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type InstallImage, type RunReport, reportOf } from '../../../source/domain/run/report.ts';
+import { buildRunReport, type InstallImage, type RunReport } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import { beginning, type Recorder, record, upgradeNext } from './recorder.ts';
@@ -11,7 +11,7 @@ const journal = '/state/runs/homelab.jsonl';
 
 function reported(run: Recorder, installImages: Readonly<Record<string, InstallImage | null>> = {}): RunReport {
   const { at: endedAt = beginning } = run.entries().at(-1) ?? {};
-  return reportOf({
+  return buildRunReport({
     state: run.state(),
     journal,
     startedAt: beginning,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
-import { reportOf } from '../../../source/domain/run/report.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
+import { buildRunReport } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
 import { describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
@@ -64,7 +64,7 @@ describe('two nodes in turn, one with two different steps', () => {
     take(run, rolledBack);
     take(run, rolledBack);
     take(run, upgraded);
-    const report = reportOf({
+    const report = buildRunReport({
       state: run.state(),
       journal: '/j.jsonl',
       startedAt: 0,
@@ -98,7 +98,7 @@ describe('a step that failed', () => {
       reasons: ['the reboot of m1mac was skipped'],
       nodes: [{ state: 'skipped' }, { state: 'done' }, { state: 'waiting', starts: 0 }],
     });
-    expect(choicesOf(run.state())).toEqual(['skip', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['skip', 'abort']);
     expect(describeRunNode(run.state(), 0)).toBe('reboot: skipped: untouched');
     run.send({ type: 'continued' });
     take(run, upgraded);
@@ -124,14 +124,14 @@ describe('a step that failed', () => {
     run.send({ type: 'continued' });
     run.check({ before: { ...before, cordoned: true } });
     expect(run.state().asked?.before.cordoned).toBe(false);
-    expect(leftRunningOf(run.state())).toContain('m1mac stays cordoned: kubectl uncordon m1mac');
+    expect(describeRunLeftovers(run.state())).toContain('m1mac stays cordoned: kubectl uncordon m1mac');
     run.confirm();
     run.end(exit(0), 'not known');
     run.see({ ...upgraded, cordoned: true });
     expect(run.state().nodes[2]).toMatchObject({ condition: 'left cordoned' });
     run.see(upgraded);
     expect(run.state()).toMatchObject({ phase: 'ended' });
-    expect(leftRunningOf(run.state())).toEqual([]);
+    expect(describeRunLeftovers(run.state())).toEqual([]);
   });
 });
 

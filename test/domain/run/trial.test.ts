@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import {
   describeTrialCountdown,
   findConfigChangeBlocker,
+  getTrialDeadline,
   isTrialChanged,
-  trialEndOf,
 } from '../../../source/domain/run/trial.ts';
 import type { Action, Replacement } from '../../../source/domain/run/types.ts';
 import { replayTrack } from '../../../source/state/run/run-progress.ts';
@@ -18,7 +18,7 @@ const second = 1000;
 function leftOf(run: Recorder): number | null {
   const entries = run.entries();
   const { state, appliedAt } = replayTrack(applyPlan, entries);
-  const end = trialEndOf(state, appliedAt);
+  const end = getTrialDeadline(state, appliedAt);
   return end === null ? null : (end - (entries.at(-1)?.at ?? 0)) / second;
 }
 
@@ -36,7 +36,7 @@ describe('the time that a trial has left', () => {
     if (last?.event.type !== 'step ended') throw new Error('talosctl has not ended');
     const entries = [...run.entries().slice(0, -1), { ...last, event: { ...last.event, ago: 20 * second } }];
     const { state, appliedAt } = replayTrack(applyPlan, entries);
-    expect(trialEndOf(state, appliedAt)).toBe(last.at + 40 * second);
+    expect(getTrialDeadline(state, appliedAt)).toBe(last.at + 40 * second);
   });
 
   it('is known, too, if nobody knows how talosctl ended', () => {

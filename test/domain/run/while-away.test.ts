@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { begin } from '../../../source/domain/run/machine.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
-import { getPendingQuestion, sinceOf } from '../../../source/domain/run/while-away.ts';
+import { describeChangesWhileAway, getPendingQuestion } from '../../../source/domain/run/while-away.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, rolledBack, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
 
@@ -12,7 +12,7 @@ function since(journal: (run: Recorder) => void, meanwhile: (run: Recorder) => v
   const before: RunState = run.state();
   run.send({ type: 'resumed' });
   meanwhile(run);
-  return sinceOf(before, run.state());
+  return describeChangesWhileAway(before, run.state());
 }
 
 const prepared = (run: Recorder) => run.prepare(null);

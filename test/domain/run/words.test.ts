@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { describeLastSeen, durationText, usualTime } from '../../../source/domain/duration.ts';
 import { describeStoppingTalosctl } from '../../../source/domain/run/choice-words.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-words.ts';
 import { taskHeading } from '../../../source/domain/run/kinds.ts';
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
-import { historyOf } from '../../../source/domain/run/report-history.ts';
+import { buildRunHistory } from '../../../source/domain/run/report-history.ts';
 import type { Choice, Condition, NodeState, Phase, RunState } from '../../../source/domain/run/types.ts';
 import {
   describeDrainDelay,
@@ -65,7 +65,8 @@ const choices: Readonly<Record<Choice, true>> = {
   skip: true,
   abort: true,
 };
-const namesOf = <Name extends string>(record: Readonly<Record<Name, true>>) => Object.keys(record) as Name[];
+const formatNodePlanNames = <Name extends string>(record: Readonly<Record<Name, true>>) =>
+  Object.keys(record) as Name[];
 const states: readonly NodeState['state'][] = ['waiting', 'working', 'done', 'failed', 'skipped'];
 
 /** The first node of the lab at work. */
@@ -81,19 +82,19 @@ function atWork(): Recorder {
 const bad = /undefined|null|NaN|\[object/;
 const m1mac = runNode('m1mac', '10.0.0.3');
 
-describe.each(namesOf(conditions))('the condition "%s"', (condition) => {
+describe.each(formatNodePlanNames(conditions))('the condition "%s"', (condition) => {
   it.each(['upgrade', 'reboot', 'rollback'] as const)('after an action %s has a heading', (action) => {
     const { heading, explanation } = describeCondition(condition, m1mac, { action, isPostCheckPassed: true });
     expect(heading).toMatch(/\.$/);
     expect(`${heading} ${explanation}`).not.toMatch(bad);
   });
 
-  it.each(namesOf(phases))('in the phase %s is said in full', (phase) => {
+  it.each(formatNodePlanNames(phases))('in the phase %s is said in full', (phase) => {
     const base = atWork().state();
     const texts = states.flatMap((state) => {
       const own: NodeState = { ...base.nodes[0], state, condition } as NodeState;
       const at: RunState = { ...base, phase, nodes: [own, ...base.nodes.slice(1)] };
-      const said = choicesOf(at).map((choice) => describeRunChoice(choice, at).does);
+      const said = listAvailableChoices(at).map((choice) => describeRunChoice(choice, at).does);
       return [describeRunPhase(at), ...nodesOfLab.map((_node, index) => describeRunNode(at, index)), ...said];
     });
     expect(texts.filter((text) => text.trim() === '' || bad.test(text))).toEqual([]);
@@ -127,7 +128,7 @@ describe('conditions', () => {
 });
 
 describe('choices', () => {
-  it.each(namesOf(choices))('"%s" has a label and says what it does', (choice) => {
+  it.each(formatNodePlanNames(choices))('"%s" has a label and says what it does', (choice) => {
     const { label, does } = describeRunChoice(choice, atWork().state());
     expect(label).not.toBe('');
     expect(does).toMatch(/^[A-Z].*\.$/);
@@ -177,7 +178,7 @@ describe('choices', () => {
     const blocked = ['intel is not responding'];
     run.send({ type: 'checked', blocked, found: null, address: m1mac.address, ticket });
     expect(describeRunPhase(run.state())).toBe('paused: intel is not responding');
-    expect(historyOf(plan, run.entries()).incidents).toEqual([
+    expect(buildRunHistory(plan, run.entries()).incidents).toEqual([
       expect.objectContaining({ words: 'm1mac was not started: intel is not responding' }),
     ]);
   });

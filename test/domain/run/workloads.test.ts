@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { listHealthProblems } from '../../../source/domain/run/health.ts';
 import {
+  findWorkloadRegressions,
   judgeWorkloads,
   newWorkloadTimer,
   noteWorkloads,
-  regressionsOf,
   type Workload,
   type WorkloadReading,
 } from '../../../source/domain/run/workloads.ts';
@@ -105,7 +105,8 @@ describe('it does not count', () => {
 
   it('what was removed on purpose', () => {
     const noted = noteWorkloads(reading([agent, tunnel, proxy]));
-    const count = (now: WorkloadReading, isReconfigured = false) => regressionsOf(noted, now, isReconfigured).length;
+    const count = (now: WorkloadReading, isReconfigured = false) =>
+      findWorkloadRegressions(noted, now, isReconfigured).length;
     expect(count(reading([]))).toBe(3);
     expect(count(reading([tunnel, proxy], { deletedDaemonSets: [agent.id] }))).toBe(0);
     expect(count(reading([agent, proxy], { extensions: [] }))).toBe(0);
@@ -116,5 +117,5 @@ describe('it does not count', () => {
 it('a repair has to bring back what the failed try has broken', () => {
   const noted = noteWorkloads(reading([crashing(6)]), noteWorkloads(reading([agent])));
   expect(noted.ready).toEqual([{ kind: agent.kind, id: agent.id, restarts: 6 }]);
-  expect(regressionsOf(noted, reading([crashing(7)]), false)).toMatchObject([{ isFinal: false }]);
+  expect(findWorkloadRegressions(noted, reading([crashing(7)]), false)).toMatchObject([{ isFinal: false }]);
 });

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import {
+  extractFolderUsage,
   type FileEntry,
+  findMountForPath,
   isMeasured,
   mayHoldSecrets,
-  mountOf,
-  parentOf,
   pathFrom,
   pathIn,
   sortEntries,
-  usageOf,
+  splitParentPath,
 } from '../../../source/domain/tabs/files.ts';
 
 describe('a path', () => {
@@ -24,9 +24,9 @@ describe('a path', () => {
   });
 
   it('has a folder above it, but for the root', () => {
-    expect(parentOf('/var/log')).toEqual({ folder: '/var', name: 'log' });
-    expect(parentOf('/var')).toEqual({ folder: '/', name: 'var' });
-    expect(parentOf('/')).toBeNull();
+    expect(splitParentPath('/var/log')).toEqual({ folder: '/var', name: 'log' });
+    expect(splitParentPath('/var')).toEqual({ folder: '/', name: 'var' });
+    expect(splitParentPath('/')).toBeNull();
     expect([pathIn('/', 'var'), pathIn('/var', 'log')]).toEqual(['/var', '/var/log']);
   });
 
@@ -39,10 +39,10 @@ describe('a path', () => {
       usedPercent: 0,
     });
     const mounts = [mount('/'), mount('/var'), mount('/var', 'above'), mount('/var/lib/kubelet')];
-    expect(mountOf('/var/lib/kubelet/pods', mounts)?.place).toBe('/var/lib/kubelet');
-    expect(mountOf('/var/log', mounts)?.device).toBe('above');
-    expect(mountOf('/variable', mounts)?.place).toBe('/');
-    expect(mountOf('/var', [])).toBeNull();
+    expect(findMountForPath('/var/lib/kubelet/pods', mounts)?.place).toBe('/var/lib/kubelet');
+    expect(findMountForPath('/var/log', mounts)?.device).toBe('above');
+    expect(findMountForPath('/variable', mounts)?.place).toBe('/');
+    expect(findMountForPath('/var', [])).toBeNull();
   });
 });
 
@@ -59,19 +59,19 @@ describe('the usage of a folder', () => {
   };
 
   it('also tells that of the folders in it', () => {
-    expect(usageOf(usage, '/var', '/var')).toEqual({
+    expect(extractFolderUsage(usage, '/var', '/var')).toEqual({
       totalBytes: 20,
       folders: new Map([
         ['lib', 7],
         ['lib2', 8],
       ]),
     });
-    expect(usageOf(usage, '/var', '/var/lib')).toEqual({
+    expect(extractFolderUsage(usage, '/var', '/var/lib')).toEqual({
       totalBytes: 7,
       folders: new Map([['containerd', 6]]),
     });
-    expect(usageOf(usage, '/var', '/var/gone')).toEqual({ totalBytes: null, folders: new Map() });
-    expect(usageOf(usage, '/', '/lib').totalBytes).toBe(7);
+    expect(extractFolderUsage(usage, '/var', '/var/gone')).toEqual({ totalBytes: null, folders: new Map() });
+    expect(extractFolderUsage(usage, '/', '/lib').totalBytes).toBe(7);
   });
 
   it('reaches as deep as it was asked for', () => {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import {
   type Container,
+  getImageName,
+  groupImages,
   type ImageName,
-  imagesOf,
-  nameOf,
   sortImages,
 } from '../../../source/domain/tabs/containers.ts';
 
@@ -22,7 +22,7 @@ const listed = [
   image('c:1', '', 7),
   image('a:1', '', 7),
 ];
-const images = imagesOf(listed, [container('web', 'sha256:c0ffee'), container('x', 'gone:1')]);
+const images = groupImages(listed, [container('web', 'sha256:c0ffee'), container('x', 'gone:1')]);
 
 it('an image is listed once, by its tag, with the containers that were made from it', () => {
   expect(images.map(({ names, usedBy }) => [names.length, names[0], ...usedBy])).toEqual([
@@ -34,7 +34,7 @@ it('an image is listed once, by its tag, with the containers that were made from
 });
 
 it('images are sorted by size or by name', () => {
-  const names = (sort: 'size' | 'name') => sortImages(images, sort).map(nameOf);
+  const names = (sort: 'size' | 'name') => sortImages(images, sort).map(getImageName);
   expect(names('size')).toEqual(['a:1', 'c:1', 'docker.io/library/web:1', 'b:1']);
   expect(names('name')).toEqual(['a:1', 'b:1', 'c:1', 'docker.io/library/web:1']);
 });

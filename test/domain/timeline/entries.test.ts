@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { timelineEntries, unexpectedBoots } from '../../../source/domain/timeline/entries.ts';
-import { type NoteOf, notedMachine, type TimelineNote } from '../../../source/domain/timeline/notes.ts';
+import { type NoteOfKind, notedMachine, type TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { pastFailures, podNameIn } from '../../../source/domain/timeline/remembered.ts';
 import type { PastBoot } from '../../../source/domain/timeline/types.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
 import { failed, pastChange, succeeded } from '../../helpers/history.ts';
@@ -19,16 +19,16 @@ const watch = (from: number, to = 0): TimelineNote => ({ kind: 'watch', at: ago(
 
 const spell = (
   name: Name | null,
-  what: NoteOf<'spell'>['what'],
+  what: NoteOfKind<'spell'>['what'],
   from: number,
   to: number,
-  more: Partial<NoteOf<'spell'>> = {},
+  more: Partial<NoteOfKind<'spell'>> = {},
 ): TimelineNote => ({
   ...{ kind: 'spell', machine: name && machine(name), what, subject: '', reason: '' },
   ...{ at: ago(from), until: ago(to), sawStart: true, sawEnd: to > 0, ...more },
 });
 
-const boot = (name: Name, at: number, version = 'v1.13.1'): NoteOf<'boot'> => ({
+const boot = (name: Name, at: number, version = 'v1.13.1'): NoteOfKind<'boot'> => ({
   kind: 'boot',
   machine: machine(name),
   at: ago(at),
@@ -43,7 +43,7 @@ const logged = (at: number, lastLine: number, cause: PastBoot['cause'], more: Pa
   ...{ startedAt: ago(at), previousEndedAt: ago(lastLine), cause, detail: null, hardware: null, ...more },
 });
 
-const log = (name: Name, ...boots: NoteOf<'log'>['boots']): TimelineNote => ({
+const log = (name: Name, ...boots: NoteOfKind<'log'>['boots']): TimelineNote => ({
   kind: 'log',
   machine: machine(name),
   at: readAt,
@@ -345,7 +345,7 @@ describe('the doctor', () => {
   function findings(...stops: number[]) {
     const { cluster, own } = doctorInput({});
     const notes = [log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested'))];
-    const { groups, notices } = diagnosisOf(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
+    const { groups, notices } = selectDiagnosis(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
     return [...groups, ...notices].map(({ cause }) => cause);
   }
 
@@ -363,7 +363,7 @@ describe('the doctor', () => {
       detail: 'kernel BUG',
     }));
     const stops = unexpectedBoots(input([log('intel', ...crashes)]));
-    expect(diagnosisOf(cluster, { ...own, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
+    expect(selectDiagnosis(cluster, { ...own, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
   });
 
   it('names a single stop for an hour', () => {

@@ -8,7 +8,7 @@ import {
   manifestsFailure,
   olderImages,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
-import { actionEndOf } from '../../../source/talosctl/action-client.ts';
+import { toActionOutcome } from '../../../source/talosctl/action-client.ts';
 import { failureOfEnding } from '../../../source/talosctl/runner.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { on } from '../../helpers/fault-actions.ts';
@@ -144,7 +144,7 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
   const { stdout, stderr, exitCode } = await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', {
     actions: [on(name)],
   });
-  const end = actionEndOf({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
+  const end = toActionOutcome({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
   expect(end.kind === 'refused' && manifestsFailure(end.failure)).toMatch(words);
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
-  apiServerStateOf,
+  assessApiServerState,
   describeProcessExit,
   type Readyz,
   steadyAfter,
@@ -28,8 +28,8 @@ const restartedAt = Date.parse('2026-12-25T21:32:51Z');
 const silent: Readyz = { kind: 'silent', problem: 'timed out' };
 
 describe('the API server that was "ready" and never served', () => {
-  const kindOf = (readyz: Readyz, more: Partial<Parameters<typeof apiServerStateOf>[0]> = {}) =>
-    apiServerStateOf({ readyz, hasResponded: false, pods, now: restartedAt + 600_000, ...more }).kind;
+  const kindOf = (readyz: Readyz, more: Partial<Parameters<typeof assessApiServerState>[0]> = {}) =>
+    assessApiServerState({ readyz, hasResponded: false, pods, now: restartedAt + 600_000, ...more }).kind;
 
   it('has exited once', () => {
     expect(pods[0]).toMatchObject({

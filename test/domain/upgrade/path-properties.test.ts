@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { minorAfter, minorDistance, minorOf } from '../../../source/domain/minors.ts';
-import { releaseOf } from '../../../source/domain/releases.ts';
+import { getMinorVersion, minorAfter, minorDistance } from '../../../source/domain/minors.ts';
+import { findRelease } from '../../../source/domain/releases.ts';
 import { computePath } from '../../../source/domain/upgrade/path.ts';
 import { compareVersions } from '../../../source/domain/versions.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -15,7 +15,7 @@ interface Case {
   readonly target: string;
 }
 
-const minorOfKnown = (version: string) => minorOf(version) ?? '';
+const minorOfKnown = (version: string) => getMinorVersion(version) ?? '';
 
 const cases: fc.Arbitrary<Case> = fc
   .record({
@@ -28,7 +28,7 @@ const cases: fc.Arbitrary<Case> = fc
   })
   .map(({ source, goal, talosPatches, targetPatch, kubernetes, kubernetesPatches }) => {
     const running = minors[Math.min(source, goal)] ?? '';
-    const range = releaseOf(releases, running)?.kubernetesRange;
+    const range = findRelease(releases, running)?.kubernetesRange;
     const kubernetesMinor = minorAfter(range?.oldest ?? '', kubernetes) ?? '';
     return {
       talosVersions: talosPatches.map((patch) => `v${running}.${patch}`),
@@ -48,7 +48,7 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
       const distance = minorDistance(minorOfKnown(talos), minorOfKnown(step.to));
       expect([0, 1]).toContain(distance);
       // Another minor is left only from its latest patch, as far as the table knows it.
-      const latest = releaseOf(releases, talos)?.latest ?? '';
+      const latest = findRelease(releases, talos)?.latest ?? '';
       if (distance === 1) expect(compareVersions(talos, latest)).toBeGreaterThanOrEqual(0);
       talos = step.to;
     } else {
@@ -56,7 +56,7 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
       expect(minorDistance(minorOfKnown(kubernetes), minorOfKnown(step.to))).toBe(1);
       kubernetes = step.to;
     }
-    const range = releaseOf(releases, talos)?.kubernetesRange;
+    const range = findRelease(releases, talos)?.kubernetesRange;
     expect(minorDistance(range?.oldest ?? '', minorOfKnown(kubernetes))).toBeGreaterThanOrEqual(0);
     expect(minorDistance(minorOfKnown(kubernetes), range?.newest ?? '')).toBeGreaterThanOrEqual(0);
   }

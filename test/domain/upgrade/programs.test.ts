@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
-import { programFor, skewOf } from '../../../source/domain/preflight/planned-commands.ts';
+import { getVersionSkew, programFor } from '../../../source/domain/preflight/planned-commands.ts';
 import type { TalosctlProgram } from '../../../source/domain/preflight/survey.ts';
 import { ok } from '../../helpers/nodes.ts';
 
@@ -46,6 +46,6 @@ describe('talosctl and a node', () => {
     [null, 'v1.13.3', 'not known'],
     ['unknown', 'v1.13.3', 'not known'],
   ])('%s and %s: %s', (client, node, skew) => {
-    expect(skewOf(program('talosctl', null, client), node)).toBe(skew);
+    expect(getVersionSkew(program('talosctl', null, client), node)).toBe(skew);
   });
 });

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { bootMarkerOf } from '../../../source/domain/node.ts';
-import { keepDerived, type readDerived, recordOf } from '../../../source/program/convert/derived.ts';
+import { getBootMarker } from '../../../source/domain/node.ts';
+import { keepDerived, readBaseline, type readDerived } from '../../../source/program/convert/derived.ts';
 import { verifyNodes } from '../../../source/program/convert/verify-conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
@@ -35,7 +35,7 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
 it('keeps what a node makes of its configuration, once for each boot, and no secret', async () => {
   expect(await keepDerived(engineWith('kubelet:v1'), folder, [node])).toEqual(new Map());
   await keepDerived(engineWith('kubelet:v2'), folder, [node]);
-  const record = await recordOf(folder, node);
+  const record = await readBaseline(folder, node);
   expect(record?.derived['kubelet kubelet: image']).toBe('kubelet:v1');
   const [file = ''] = readdirSync(join(folder, 'before-convert'));
   expect(readFileSync(join(folder, 'before-convert', file), 'utf8')).not.toContain('abcdef');
@@ -45,7 +45,7 @@ it('keeps nothing of a trial', async () => {
   const trial = documentsOf('machine: {type: worker, sysctls: {a: b}}');
   const failed = await keepDerived(engineWith('kubelet:v1', trial), folder, [node]);
   expect(failed.get(node.address)).toContain('on trial');
-  expect(await recordOf(folder, node)).toBeNull();
+  expect(await readBaseline(folder, node)).toBeNull();
 });
 
 it('a conversion is proven only by a node that is known to have rebooted', async () => {
@@ -61,7 +61,7 @@ it('a conversion is proven only by a node that is known to have rebooted', async
   expect(await verify('another')).toEqual([0, expect.stringContaining('behaves as before')]);
   // With another address, its secrets are still the same.
   expect(await verify('another', '192.168.1.55')).toEqual([0, expect.any(String)]);
-  expect(await verify(bootMarkerOf(node))).toEqual([1, expect.stringContaining('not rebooted with its new')]);
+  expect(await verify(getBootMarker(node))).toEqual([1, expect.stringContaining('not rebooted with its new')]);
   // Rebooted for another reason, before the configuration came.
   expect(await verify('1970-01-01T00:00:00Z', node.address, 600_000)).toEqual([
     1,

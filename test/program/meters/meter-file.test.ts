@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { graphOf } from '../../../source/domain/meters/meters.ts';
+import { buildLoadGraph } from '../../../source/domain/meters/meters.ts';
 import { meterFile } from '../../../source/program/meters/meter-file.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
 import { inventedMeters } from '../../helpers/invented-meters.ts';
@@ -34,7 +34,7 @@ it('gives practice machines a lively past, with a gap before a recent boot', () 
   const scenario = homelab(now);
   const nodes = scenario.nodes.map((node, at) => (at === 1 ? { ...node, bootedAt: now - 18_000_000 } : node));
   const past = inventedMeters({ ...scenario, nodes });
-  const [ryzen = [], intel = []] = nodes.map(({ address }) => graphOf(past, address, 'cpu', 48).values);
+  const [ryzen = [], intel = []] = nodes.map(({ address }) => buildLoadGraph(past, address, 'cpu', 48).values);
   expect(ryzen).not.toContain(null);
   expect(Math.max(...ryzen.map(Number)) - Math.min(...ryzen.map(Number))).toBeGreaterThan(25);
   expect(intel.flatMap((value, column) => (value === null ? [column] : []))).toEqual([17]);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { contextsOf } from '../../../source/config/talosconfig.ts';
+import { parseContextNames } from '../../../source/config/talosconfig.ts';
 import { readKubernetes } from '../../../source/kubernetes/read-kubernetes.ts';
 import { openWorld } from '../../../source/program/practice/practice.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
@@ -31,7 +31,7 @@ describe('a practice cluster', () => {
     onTestFinished(world.remove);
     const { practice } = world.of('shop');
     const text = readFileSync(practice.talosconfigPath, 'utf8');
-    expect(contextsOf(text)).toEqual(['shop', 'homelab', 'branch']);
+    expect(parseContextNames(text)).toEqual(['shop', 'homelab', 'branch']);
     expect(world.of('shop').practice).toBe(practice);
     world.remove();
     expect(existsSync(practice.directory)).toBe(false);

@@ -6,8 +6,13 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
-import { clusterIn, decryptionOf, openSnapshot, openSnapshots } from '../../../source/program/recovery/snapshots.ts';
-import { snapshotOf } from '../../../source/simulator/etcd-data.ts';
+import {
+  buildDecryptCommand,
+  clusterIn,
+  openSnapshot,
+  openSnapshots,
+} from '../../../source/program/recovery/snapshots.ts';
+import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
@@ -49,7 +54,7 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
 });
 
 const snapshotWith = (revision: number): Buffer =>
-  snapshotOf({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
+  buildSnapshotFile({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
 const storeOf = (changes: Partial<ClusterState> = {}) =>
   createClusterStore(clusterOf([], { clusterKey: '3fa91c07aabbccdd', ...changes }));
 const open = (typed: string, ageIdentity: string | null = null) =>
@@ -145,7 +150,7 @@ describe('an encrypted snapshot', () => {
   });
 
   it('is never decrypted onto itself', () => {
-    expect(['a/etcd.db.age', 'etcd.db'].map((file) => decryptionOf(file, 'key').command)).toEqual([
+    expect(['a/etcd.db.age', 'etcd.db'].map((file) => buildDecryptCommand(file, 'key').command)).toEqual([
       'age --decrypt -i key -o etcd.db a/etcd.db.age',
       'age --decrypt -i key -o decrypted-etcd.db etcd.db',
     ]);

@@ -11,7 +11,7 @@ it('a removed flag in the folder is named once, with its files: the next apply w
     {
       ...withoutDocuments({ file: 'intel.yaml' }),
       documents: old,
-      placeOf: ({ path }: Difference) => ({ file: 'intel.yaml', line: path.length }),
+      locate: ({ path }: Difference) => ({ file: 'intel.yaml', line: path.length }),
     },
     withoutDocuments({ file: 'patches/all.yaml', layers: [old, old] }),
   ];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Deletion, Difference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
-import { factsOf } from '../../../source/domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
 import { type Kept, matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
 import { findPendingConfigBlocker } from '../../../source/state/apply/node-has.ts';
@@ -24,7 +24,7 @@ cluster:
 
 const entry = (text: string, file = 'ryzen.yaml') => {
   const documents = documentsOf(text);
-  return { ...factsOf(documents), file, documents };
+  return { ...getConfigurationFacts(documents), file, documents };
 };
 type Read = Extract<FolderReading, { kind: 'read' }>;
 const folder = (...entries: Read['entries']): Read => ({
@@ -100,10 +100,10 @@ describe('the configuration of the folder for a node', () => {
     const there = kept(`${own}${subnets('10.42.0.0/16')}`);
     const taints = '---\nkind: KubeNodeConfig\ntaints:\n    control-plane: NoSchedule\n';
     const wanted = entry(`${own.replace('"60"', '"10"')}${subnets('10.244.0.0/16')}${taints}`);
-    const placeOf = ({ path }: Difference) => (path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null);
+    const locate = ({ path }: Difference) => (path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null);
     const make = (removes: boolean) =>
       textFromFolder({
-        folder: matchFolder(folder({ ...wanted, hasDefaults: true, placeOf }), [node]),
+        folder: matchFolder(folder({ ...wanted, hasDefaults: true, locate }), [node]),
         ...{ node, there, task: { kubernetes: false, removes }, publicKeyOf },
       });
     expect(make(false)).toMatchObject({
@@ -119,7 +119,7 @@ describe('the configuration of the folder for a node', () => {
     const time = '    time:\n        servers:\n            - 10.0.0.1\n';
     const there = kept(`${own.replace('cluster:', `${time}cluster:`)}${subnets}            - fd00::/56\n`);
     const deletes = [{ kind: 'v1alpha1', name: null, path: ['machine', 'time'] }];
-    const wanted = { ...entry(`${own}${subnets}`), hasDefaults: true, placeOf: () => null, deletes } as const;
+    const wanted = { ...entry(`${own}${subnets}`), hasDefaults: true, locate: () => null, deletes } as const;
     const matched = matchFolder(folder(wanted), [node]);
     const task = { kubernetes: false, removes: false };
     expect(textFromFolder({ folder: matched, node, there, task, publicKeyOf })).toMatchObject({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { podsChangedBy } from '../../../source/domain/apply/derived.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
-import { digestOf } from '../../../source/talosctl/parse/configuration-digest.ts';
+import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const node = 'machine:\n  type: worker\n  token: FAKE-SECRET.a\n  sysctls: {vm.swappiness: "60"}\n';
@@ -22,7 +22,11 @@ describe('a new configuration', () => {
         },
       },
       text,
-      replacement: { method: 'staged', from: digestOf(documentsOf(node)), to: digestOf(documentsOf(text)) },
+      replacement: {
+        method: 'staged',
+        from: computeConfigDigest(documentsOf(node)),
+        to: computeConfigDigest(documentsOf(text)),
+      },
     });
     if ('standing' in made) expect(JSON.stringify(made.standing)).not.toContain('FAKE-SECRET');
   });
@@ -122,7 +126,7 @@ describe('a new configuration', () => {
 
 it('the digest depends on values, not on their order', () => {
   const digests = ['a: 1\nb: {c: 2, d: 3}', 'b:\n  d: 3 # three\n  c: 2\na: 1', 'a: 1\nb: {c: 3, d: 2}'].map((text) =>
-    digestOf(documentsOf(text)),
+    computeConfigDigest(documentsOf(text)),
   );
   expect(digests[1]).toBe(digests[0]);
   expect(digests[2]).not.toBe(digests[0]);

@@ -3,7 +3,7 @@ import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createDoctor, type DoctorOptions } from '../../../source/state/doctor/doctor.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { readingOf } from '../../../source/state/tabs/tab-store.ts';
+import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { workers } from '../../helpers/plans.ts';
@@ -60,7 +60,7 @@ it.each([
     index === 3 ? { ...node, facts: { ...node.facts, machineStatus } } : node,
   );
   const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
-  const asked = [...read.nodes.values()].filter((one) => readingOf(one, 'kernelLog').loaded.status !== 'loading');
+  const asked = [...read.nodes.values()].filter((one) => getPartReading(one, 'kernelLog').loaded.status !== 'loading');
   expect(asked).toHaveLength(wanted);
 });
 
@@ -74,7 +74,7 @@ it("reads machined's log of a container only while it boots", async () => {
   ];
   const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
   const asked = [...read.nodes.values()].filter(
-    (one) => readingOf(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
+    (one) => getPartReading(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
   );
   expect(asked.map(({ address }) => address)).toEqual([nodes[0]?.address]);
 });

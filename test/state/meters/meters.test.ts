@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { cpuFigure, largeGraphOf, type Meters, metersOf } from '../../../source/domain/meters/meters.ts';
+import { buildLargeLoadGraph, cpuFigure, getNodeMeters, type Meters } from '../../../source/domain/meters/meters.ts';
 import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
 import { startAttention } from '../../../source/state/attention.ts';
@@ -38,7 +38,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
     reader.stop();
     return recorder.stop();
   };
-  const of = (address: string) => metersOf(selectMeters(lab.state()), address);
+  const of = (address: string) => getNodeMeters(selectMeters(lab.state()), address);
   return {
     ...lab,
     saved,
@@ -47,7 +47,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
     attention,
     sampler,
     columns: (address: string) =>
-      largeGraphOf(selectMeters(lab.state()), address, 'cpu', 55).values.filter((one) => one !== null).length,
+      buildLargeLoadGraph(selectMeters(lab.state()), address, 'cpu', 55).values.filter((one) => one !== null).length,
     /** The last minutes: `x` was measured, `-` the node was down, a space is unmeasured. */
     marks: (address: string, minutes: number, name: 'cpu' | 'memory' = 'cpu') =>
       [...of(address)[name].subarray(-minutes)]

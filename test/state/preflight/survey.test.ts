@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { surveyOf, unreadNode } from '../../../source/domain/preflight/survey.ts';
+import { getNodeSurvey, unreadNode } from '../../../source/domain/preflight/survey.ts';
 import { whenSurveyed } from '../../../source/state/preflight/survey.ts';
 import { update } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
@@ -41,7 +41,7 @@ function setNodes(lab: SurveyLab, nodes: readonly NodeRecord[]): void {
 }
 
 const statusesOf = (lab: SurveyLab, address: string): readonly string[] =>
-  facts.map((fact) => surveyOf(lab.survey.getState(), address)[fact].status);
+  facts.map((fact) => getNodeSurvey(lab.survey.getState(), address)[fact].status);
 const callsOf = (lab: SurveyLab, text: string): readonly string[] => lab.calls.filter((call) => call.includes(text));
 
 describe('a survey', () => {
@@ -120,12 +120,12 @@ describe('a survey', () => {
         isBroken && call.command[0] === 'mounts' ? Promise.resolve(answer({ exitCode: 1, stderr })) : undefined,
     });
     await complete(lab);
-    const before = surveyOf(lab.survey.getState(), ryzen);
+    const before = getNodeSurvey(lab.survey.getState(), ryzen);
     isBroken = true;
     lab.reader.refresh();
-    expect(surveyOf(lab.survey.getState(), ryzen)).toBe(before);
+    expect(getNodeSurvey(lab.survey.getState(), ryzen)).toBe(before);
     await complete(lab);
-    const now = surveyOf(lab.survey.getState(), ryzen);
+    const now = getNodeSurvey(lab.survey.getState(), ryzen);
     expect(now.security).toBe(before.security);
     expect(now.ephemeral).toMatchObject({ status: 'stale', error: { kind: 'permission' } });
   });
@@ -148,9 +148,9 @@ describe('a survey', () => {
           : undefined,
     });
     await complete(lab);
-    expect(surveyOf(lab.survey.getState(), ryzen).security.status).toBe('ok');
-    expect(surveyOf(lab.survey.getState(), m1mac).security.status).toBe('ok');
-    expect(surveyOf(lab.survey.getState(), intel).security).toMatchObject({ error: { kind: 'timeout' } });
+    expect(getNodeSurvey(lab.survey.getState(), ryzen).security.status).toBe('ok');
+    expect(getNodeSurvey(lab.survey.getState(), m1mac).security.status).toBe('ok');
+    expect(getNodeSurvey(lab.survey.getState(), intel).security).toMatchObject({ error: { kind: 'timeout' } });
     // And tries that one again, alone.
     lab.calls.splice(0);
     await vi.advanceTimersByTimeAsync(16_000);

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { kubernetesPatchOf, latestStable, releaseOf, releasesText } from '../../../source/domain/releases.ts';
+import { findLatestKubernetesPatch, findRelease, latestStable, releasesText } from '../../../source/domain/releases.ts';
 import { downloader } from '../../../source/program/releases/download.ts';
 import { createReleaseSource, type ReleaseSourceOptions } from '../../../source/state/releases/release-source.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
@@ -59,9 +59,9 @@ it('updates both lists, and remembers them', async () => {
   expect(table.releases.slice(-3).map(({ latest }) => latest)).toEqual(['v1.13.14', 'v1.14.8', 'v1.15.1']);
   expect(table.releases[0]?.minor).toBe('1.5');
   expect(table.withdrawn).toEqual(['v1.14.9']);
-  expect(releaseOf(table, '1.14')?.kubernetesRange).toEqual({ oldest: '1.32', newest: '1.37' });
+  expect(findRelease(table, '1.14')?.kubernetesRange).toEqual({ oldest: '1.32', newest: '1.37' });
   // What the list does not say is not guessed.
-  expect(releaseOf(table, '1.15')).toMatchObject({ kubernetesRange: null, etcd: null, oldestSource: null });
+  expect(findRelease(table, '1.15')).toMatchObject({ kubernetesRange: null, etcd: null, oldestSource: null });
   expect(table.kubernetes.releases.slice(1)).toEqual([
     { minor: '1.34', latest: 'v1.34.13', endOfLife: '2026-10-27' },
     { minor: '1.35', latest: 'v1.35.10', endOfLife: null },
@@ -137,7 +137,7 @@ describe('a bad answer', () => {
       `cannot get the releases from ${host}: ${reason}; releases updated from ${host}`,
     );
     expect(source.getState()).toMatchObject({ releases: known.releases, date: known.date, withdrawn: [] });
-    expect(kubernetesPatchOf(source.getState(), '1.34')).toBe('v1.34.13');
+    expect(findLatestKubernetesPatch(source.getState(), '1.34')).toBe('v1.34.13');
   });
 
   it.each(['["v1.13.2","v1.14.8"]', '{}', '<html>'])('about withdrawn releases is ignored: %s', async (reply) => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
-import { runQuestion, standOf } from '../../../source/commands/run/run-question.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { getRunStateKey, runQuestion } from '../../../source/commands/run/run-question.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import type { StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
@@ -85,14 +85,14 @@ describe('between two nodes', () => {
     expect(stateOf(runner).reasons).toEqual(['no progress for 30 min: Vault is rebuilding a']);
     runner.resume();
     await seconds(10);
-    expect(choicesOf(stateOf(runner))).toEqual(['override', 'abort']);
+    expect(listAvailableChoices(stateOf(runner))).toEqual(['override', 'abort']);
   });
 });
 
 describe('an override', () => {
   it('asks for the name of the node, and asks again if it would cover more', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
-    const wanted = { choice: 'override', stand: standOf(stateOf(runner)) } as const;
+    const wanted = { choice: 'override', stand: getRunStateKey(stateOf(runner)) } as const;
     const typed = () => runQuestion(runner.getState(), wanted, () => '')?.question.typed;
     expect(typed()).toEqual({ word: 'intel', prompt: 'Type intel to override the wait' });
     reported = vault({ damages: [degraded('a'), degraded('b')] });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
-import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import type { Observation, RunPlan } from '../../../source/domain/run/types.ts';
 import { pause } from '../../../source/state/pause.ts';
 import { ownCordons } from '../../../source/state/run/own-cordons.ts';
@@ -105,7 +105,7 @@ it('uncordons the node before the report of an aborted run', async () => {
   await pass(1000);
   expect(deeds).toEqual(['drain', 'uncordon']);
   expect(runOf(runner).report).not.toBeNull();
-  expect(leftRunningOf(stateOf(runner))).toEqual([
+  expect(describeRunLeftovers(stateOf(runner))).toEqual([
     'the drain stops, unless talosctl upgrade of m1mac has just started; if the node stays cordoned: kubectl uncordon m1mac',
   ]);
   expect([runOf(runner).alsoLeft, ownCordons(lab.folder, clusterId)]).toEqual([[], []]);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { powerPlan, reboot, reset, rollback, shutdown, stepsPlan } from '../../domain/run/power-lab.ts';
@@ -91,7 +91,7 @@ describe('a shutdown', () => {
     const runner = await confirmed(shutdown);
     await until(runner, 'failed');
     expect(stateOf(runner).nodes[0]).toMatchObject({ condition: 'untouched' });
-    expect(choicesOf(stateOf(runner))).toEqual(['retry', 'skip', 'abort']);
+    expect(listAvailableChoices(stateOf(runner))).toEqual(['retry', 'skip', 'abort']);
     expect(outcomes()).toEqual([`${first} begun`, `${first} exit code 1`]);
   });
 

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
-import { choicesOf, getConfirmationWord } from '../../../source/domain/run/choices.ts';
-import { turnOf } from '../../../source/domain/run/turn.ts';
+import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { getCurrentStep } from '../../../source/domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAudit } from '../../../source/state/audit.ts';
 import type { EffectHandlers } from '../../../source/state/run/hands.ts';
@@ -180,11 +180,11 @@ export function attend(runner: RunDriver): void {
   const view = runner.getState();
   if (view.kind !== 'ours') return;
   const { state } = view.run;
-  const turn = turnOf(state);
+  const turn = getCurrentStep(state);
   if (state.phase === 'confirming' && turn) runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
   if (state.phase === 'paused') runner.resume();
   if (state.phase !== 'failed') return;
-  const [first] = choicesOf(state);
+  const [first] = listAvailableChoices(state);
   if (first) runner.choose(first);
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { turnOf } from '../../../source/domain/run/turn.ts';
+import { getCurrentStep } from '../../../source/domain/run/turn.ts';
 import { noteOwnCordons, ownCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
@@ -482,11 +482,11 @@ describe('the watch of a node', () => {
     lab.world.nodes.set('10.0.0.3', silent);
     answers[0]?.();
     await pass(200);
-    expect(turnOf(stateOf(runner))?.own.seen).toBeNull();
+    expect(getCurrentStep(stateOf(runner))?.own.seen).toBeNull();
     expect(answers).toHaveLength(2);
     answers[1]?.();
     await pass(0);
-    expect(turnOf(stateOf(runner))?.own.seen).toMatchObject({ version: 'v1.13.1' });
+    expect(getCurrentStep(stateOf(runner))?.own.seen).toMatchObject({ version: 'v1.13.1' });
   });
 
   it.each([
@@ -540,7 +540,7 @@ describe('the watch of a node', () => {
     await until(runner, 'failed');
     runner.choose('uncordon');
     await pass(second);
-    expect(turnOf(stateOf(runner))?.own.seen?.cordoned).toBe(false);
+    expect(getCurrentStep(stateOf(runner))?.own.seen?.cordoned).toBe(false);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { processIdentityOf } from '../../../source/run-step/process-identity.ts';
+import { getProcessIdentity } from '../../../source/run-step/process-identity.ts';
 import { journalFiles } from '../../../source/state/run/journal.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { powerPlan, reboot } from '../../domain/run/power-lab.ts';
@@ -62,7 +62,7 @@ describe('the second talos-tui on a run', () => {
     const locks = path.join(lab.folder, 'locks');
     const [file = ''] = readdirSync(locks);
     const own = readFileSync(path.join(locks, file));
-    writeFileSync(path.join(locks, file), JSON.stringify(processIdentityOf(process.ppid)));
+    writeFileSync(path.join(locks, file), JSON.stringify(getProcessIdentity(process.ppid)));
     expect(words()).toBe('another talos-tui is rebooting nodes of homelab');
     expect(lab.open().unfinished(plan.clusterName, null)).toBe(
       'another talos-tui is rebooting nodes of homelab (or another cluster with this name)',

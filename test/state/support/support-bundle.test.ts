@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { zipOf } from '../../../source/simulator/checksums.ts';
+import { createZipArchive } from '../../../source/simulator/checksums.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { collectBundle, createSupportFiles, encryptsBundles } from '../../../source/state/support/support-bundle.ts';
@@ -27,7 +27,7 @@ const table = `Processed with errors:
 Support bundle is written to x
 `;
 
-const archive = zipOf([{ name: 'dmesg.log', text: 'up' }]);
+const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 /** A talosctl that does this at its one call, or at each, through endpoints in turn. */
 function talosctl(run: (call: Call) => CallResult | Promise<CallResult>, endpoints: readonly string[] = ['e']) {
@@ -119,7 +119,7 @@ describe('a bundle', () => {
 
   it('is none where the archive is without a file, as that of a node which does not answer', async () => {
     const { options } = talosctl((call) => {
-      writeFileSync(fileOf(call), zipOf([]));
+      writeFileSync(fileOf(call), createZipArchive([]));
       return answer({ stderr: table.replace(/^ {3}cluster .*\n/m, '$&$&') });
     });
     expect(await collectBundle(options, job())).toEqual({
@@ -133,7 +133,7 @@ describe('a bundle', () => {
     const reason = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
     const rows = [reason, `failed to create kubernetes client: ${reason}`, `error creating collectors: ${reason}`];
     const { options } = talosctl((call) => {
-      writeFileSync(fileOf(call), zipOf([]));
+      writeFileSync(fileOf(call), createZipArchive([]));
       return answer({
         stderr: `Processed with errors:\n   SOURCE   ERROR\n${rows.map((row) => `   10.0.0.4   ${row}\n`).join('')}`,
       });
@@ -166,7 +166,7 @@ describe('a bundle', () => {
   });
 
   it.each([
-    ['encrypted without a file', encrypted(zipOf([]).length)],
+    ['encrypted without a file', encrypted(createZipArchive([]).length)],
     ['cut off', archive.subarray(0, -10)],
   ])('is not kept where it is %s', async (_, content) => {
     const { options } = talosctl((call) => {

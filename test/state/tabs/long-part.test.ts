@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader } from '../../../source/state/tabs/tab-reader.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
-import { commandOf } from '../../../source/talosctl/tabs/parts.ts';
+import { getPartCommand } from '../../../source/talosctl/tabs/parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const ryzen = '192.168.1.101';
 
 it('usage is asked for at the depth that tells the same levels everywhere', () => {
-  expect(commandOf({ part: 'usage', words: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
-  expect(commandOf({ part: 'usage', words: ['/'] })).toEqual(['usage', '-d', '3', '/']);
+  expect(getPartCommand({ part: 'usage', words: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
+  expect(getPartCommand({ part: 'usage', words: ['/'] })).toEqual(['usage', '-d', '3', '/']);
 });
 
 it('what takes long has its own time limit, and is not read again when one comes back to it', async () => {

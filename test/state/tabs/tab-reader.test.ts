@@ -3,7 +3,7 @@ import type { Failure } from '../../../source/domain/failure.ts';
 import { lastValue } from '../../../source/domain/loaded.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type WantedTab } from '../../../source/state/tabs/tab-reader.ts';
-import { readingOf } from '../../../source/state/tabs/tab-store.ts';
+import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import type { NodeFailure, Reading } from '../../../source/talosctl/reading.ts';
 import type { StreamEnd } from '../../../source/talosctl/runner.ts';
 import type { WantedPart } from '../../../source/talosctl/tabs/parts.ts';
@@ -66,7 +66,7 @@ function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
     },
     now: () => Date.now(),
   });
-  const value = () => lastValue(readingOf(reader.store.getState(), 'processes').loaded);
+  const value = () => lastValue(getPartReading(reader.store.getState(), 'processes').loaded);
   return { reader, calls, follows, streams, value };
 }
 
@@ -148,7 +148,7 @@ describe('what a tab shows', () => {
     const { reader, calls, value } = lab((_, call) => (call === 1 ? { value: ['one'] } : { error: silent }));
     reader.want(processes());
     await pass(5000);
-    const { loaded, at } = readingOf(reader.store.getState(), 'processes');
+    const { loaded, at } = getPartReading(reader.store.getState(), 'processes');
     expect(loaded).toMatchObject({ status: 'stale', error: { kind: 'timeout' } });
     expect([value(), at]).toEqual([['one'], Date.now() - 5000]);
     await pass(29_999);
@@ -162,9 +162,9 @@ describe('what a tab shows', () => {
     const { reader } = lab((_, call) => ({ value: [`answer ${call}`] }));
     reader.want(processes());
     await pass(0);
-    expect(readingOf(reader.store.getState(), 'processes').previous).toBeNull();
+    expect(getPartReading(reader.store.getState(), 'processes').previous).toBeNull();
     await pass(5000);
-    const { loaded, previous, at } = readingOf(reader.store.getState(), 'processes');
+    const { loaded, previous, at } = getPartReading(reader.store.getState(), 'processes');
     expect(lastValue(loaded)).toEqual(['answer 2']);
     expect(previous).toEqual({ value: ['answer 1'], at: (at ?? 0) - 5000 });
     reader.stop();

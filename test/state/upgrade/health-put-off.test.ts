@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { errorOf, lastValue, loading } from '../../../source/domain/loaded.ts';
+import { getLoadError, lastValue, loading } from '../../../source/domain/loaded.ts';
 import { selectEtcd, selectMembers } from '../../../source/state/selectors.ts';
 import { update } from '../../../source/state/store.ts';
 import type { StreamCall, StreamEnd } from '../../../source/talosctl/runner.ts';
@@ -15,7 +15,7 @@ it('does not run talosctl health while a node is silent, and does so as soon as 
   lab.reader.start();
   await lab.reader.whenComplete();
   const { health } = lab.survey.getState().cluster;
-  expect(errorOf(health)?.message).toBe('not run, because it would wait for m1mac');
+  expect(getLoadError(health)?.message).toBe('not run, because it would wait for m1mac');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);
   const seen: string[] = [];
   lab.survey.subscribe(({ cluster }) => {
@@ -39,7 +39,7 @@ it('ends talosctl health when a node goes silent meanwhile: it would wait for th
   update(lab.cluster, () => clusterOf([nodes[0], nodes[1], silent]));
   await lab.reader.whenComplete();
   const { health } = lab.survey.getState().cluster;
-  expect(errorOf(health)?.message).toBe('not run, because it would wait for m1mac');
+  expect(getLoadError(health)?.message).toBe('not run, because it would wait for m1mac');
   lab.reader.stop();
 });
 
@@ -66,7 +66,7 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
   // Whether it waits for that is known only once the services are.
   update(lab.cluster, () => fresh([etcd]));
   await lab.reader.whenComplete();
-  expect(errorOf(lab.survey.getState().cluster.health)?.message).toContain('waits for `talosctl bootstrap`');
+  expect(getLoadError(lab.survey.getState().cluster.health)?.message).toContain('waits for `talosctl bootstrap`');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);
   const state = lab.cluster.getState();
   expect(selectEtcd(state).error?.message).toContain('waits for `talosctl bootstrap`');
@@ -86,7 +86,7 @@ it('asks nobody else where talosctl health says nothing within its time limit', 
   const complete = lab.reader.whenComplete();
   await vi.advanceTimersByTimeAsync(80_000);
   await complete;
-  expect(errorOf(lab.survey.getState().cluster.health)?.message).toBe('no response within 75 s');
+  expect(getLoadError(lab.survey.getState().cluster.health)?.message).toBe('no response within 75 s');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toHaveLength(1);
   lab.reader.stop();
 });

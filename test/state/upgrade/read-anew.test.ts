@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { errorOf, lastValue } from '../../../source/domain/loaded.ts';
+import { getLoadError, lastValue } from '../../../source/domain/loaded.ts';
 import { update } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -91,7 +91,7 @@ describe('reading again', () => {
     const work = lab.reader.readAnew();
     await second();
     await work;
-    expect(errorOf(lab.survey.getState().cluster.kubernetes)).not.toBeNull();
+    expect(getLoadError(lab.survey.getState().cluster.kubernetes)).not.toBeNull();
   });
 });
 

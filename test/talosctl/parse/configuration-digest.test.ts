@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { digestsOf } from '../../../source/state/apply/node-has.ts';
-import { digestOf } from '../../../source/talosctl/parse/configuration-digest.ts';
+import { getConfigDigests } from '../../../source/state/apply/node-has.ts';
+import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const written = 'machine: {type: worker, network: {}, pods: [], kubelet: {extraArgs: {}, image: a}}';
@@ -9,13 +9,15 @@ const byTalos = 'machine: {type: worker, kubelet: {image: a}}';
 
 describe('the digest of a configuration', () => {
   it('is the same once Talos has dropped what is empty', () => {
-    expect(digestOf(documentsOf(written))).toBe(digestOf(documentsOf(byTalos)));
-    expect(digestOf(documentsOf(written))).not.toBe(digestOf(documentsOf(written.replace('a}', 'b}'))));
+    expect(computeConfigDigest(documentsOf(written))).toBe(computeConfigDigest(documentsOf(byTalos)));
+    expect(computeConfigDigest(documentsOf(written))).not.toBe(
+      computeConfigDigest(documentsOf(written.replace('a}', 'b}'))),
+    );
   });
 
   it('differs where an empty list has a meaning', () => {
     const [all, none] = ['kind: TimeSyncConfig', 'kind: TimeSyncConfig\nntp: []'].map(documentsOf);
-    expect(digestOf(all ?? [])).not.toBe(digestOf(none ?? []));
+    expect(computeConfigDigest(all ?? [])).not.toBe(computeConfigDigest(none ?? []));
   });
 
   it('is that of a journal of an older version, if that stands for the same configuration', () => {
@@ -23,9 +25,11 @@ describe('the digest of a configuration', () => {
     const text = '{"machine":{"kubelet":{"extraArgs":{},"image":"a"},"network":{},"pods":[],"type":"worker"}}';
     const to = createHash('sha256').update(text).digest('hex');
     const documents = documentsOf(written);
-    expect(digestOf(documents)).not.toBe(to);
+    expect(computeConfigDigest(documents)).not.toBe(to);
     const there = { active: { updatedAt: null, documents, text: written }, disk: null };
-    expect(digestsOf(there, { method: 'trial', from: 'before', to }).active).toBe(to);
-    expect(digestsOf(there, { method: 'trial', from: 'before', to: 'other' }).active).toBe(digestOf(documents));
+    expect(getConfigDigests(there, { method: 'trial', from: 'before', to }).active).toBe(to);
+    expect(getConfigDigests(there, { method: 'trial', from: 'before', to: 'other' }).active).toBe(
+      computeConfigDigest(documents),
+    );
   });
 });

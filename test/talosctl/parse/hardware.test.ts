@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { type PartName, partOf, parts } from '../../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName, parts } from '../../../source/talosctl/tabs/parts.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const three = [ryzen, '192.168.1.102', '192.168.1.103'];
 
 function read(name: PartName, stdout: string, asked: readonly string[] = [ryzen]) {
-  const part = partOf(name);
+  const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   return part.reader([]).parse(stdout, asked, () => true, 0);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { roleOf, versionOfImage } from '../../../source/talosctl/parse/resources.ts';
+import { parseMachineRole, versionOfImage } from '../../../source/talosctl/parse/resources.ts';
 
 describe('the Kubernetes version of a kubelet image', () => {
   it.each([
@@ -21,6 +21,6 @@ describe('machine types', () => {
     ['unknown', null],
     ['something else', null],
   ])('%s is %s', (type, role) => {
-    expect(roleOf(type)).toBe(role);
+    expect(parseMachineRole(type)).toBe(role);
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
+  classifyUpgradeProblem,
   createEvictions,
   createUpgradeProblems,
-  problemKindOf,
 } from '../../../source/talosctl/parse/upgrade-problems.ts';
 
 const problemOf = (text: string, wasBegun = false) => {
   const problems = createUpgradeProblems();
-  problems.add(problemKindOf(text), text, wasBegun);
+  problems.add(classifyUpgradeProblem(text), text, wasBegun);
   return problems.all()[0];
 };
 

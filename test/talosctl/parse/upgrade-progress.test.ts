@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type FollowedCommand,
-  followedCommandOf,
-  installedOf,
+  getCommandTraits,
+  inferInstalled,
   type ProgressState,
   type ReportedProgress,
 } from '../../../source/domain/run/progress.ts';
@@ -29,7 +29,7 @@ const stepOf = ({ steps }: ReportedProgress, name: string) => steps.find((step) 
 
 function commandOf(version: string, { argv }: Recording): FollowedCommand {
   const [action] = argv;
-  if (action === 'shutdown' || action === 'reset') return followedCommandOf(action, argv);
+  if (action === 'shutdown' || action === 'reset') return getCommandTraits(action, argv);
   const isUpgrade = argv[0] === 'upgrade';
   const isClientDriven = version.startsWith('v1.13') || version.startsWith('v1.14');
   return {
@@ -320,7 +320,7 @@ describe('what the node reports', () => {
 
   it('is still the drain when a shutdown stores its intent', () => {
     const first = lines(`"${node}": phase: storeShutdown action: START`, `"${node}": phase: drain action: START`);
-    expect(statesOf(reported(followedCommandOf('shutdown', ['shutdown']), ...first))).toBe(
+    expect(statesOf(reported(getCommandTraits('shutdown', ['shutdown']), ...first))).toBe(
       'drain running, stop waiting, down waiting',
     );
   });
@@ -369,7 +369,7 @@ describe('what the node reports', () => {
     const failed = `"${node}": sequence: upgrade action: NOOP error: [code: ${error} message: FATAL]\n`;
     const progress = reported(legacy, ...down.slice(0, 3), ended, failed);
     expect(stepOf(progress, 'install')?.state).toBe('failed');
-    expect(installedOf(progress, 'upgrade', { kind: 'code', code: 0 })).toBe('no');
+    expect(inferInstalled(progress, 'upgrade', { kind: 'code', code: 0 })).toBe('no');
     expect(progress.problems).toMatchObject([
       {
         kind: 'install',

@@ -3,7 +3,7 @@ import type { ActionRequest } from '../../../source/domain/actions/types.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { Service } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
@@ -43,7 +43,7 @@ async function openRequest(name: string, cluster: ClusterState = homelab): Promi
 const marked = ({ screen }: AppFrame) => screen.view.getState().marked;
 const services = ({ screen }: AppFrame) => screen.view.getState().markedServices;
 const note = ({ screen }: AppFrame) => screen.view.getState().note;
-const focus = ({ screen }: AppFrame) => focusOf(screen.view.getState());
+const focus = ({ screen }: AppFrame) => getFocus(screen.view.getState());
 const field = ({ screen }: AppFrame) => screen.view.getState().pageViews.action?.field ?? null;
 const footer = ({ lastFrame }: AppFrame) => lastFrame().split('\n').at(-1) ?? '';
 const confirms = ({ asked }: FakeActions) => asked.filter((one) => one.startsWith('confirm'));

@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import type { ContextEntry } from '../../../source/domain/contexts/types.ts';
 import type { ContextsState } from '../../../source/state/contexts/context-list.ts';
 import type { ContextsSource } from '../../../source/ui/core/data-sources.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -93,7 +93,7 @@ describe('the page of the contexts', () => {
     await app.press('j');
     await app.press('\u001b');
     expect(app.told).toEqual(['start', 'stop']);
-    expect(focusOf(app.screen.view.getState())).toBe('table');
+    expect(getFocus(app.screen.view.getState())).toBe('table');
   });
 
   it('switches to the selected cluster', async () => {
@@ -140,6 +140,6 @@ describe('the page of the contexts', () => {
     await app.press(':');
     await app.press(typed);
     await app.press('\r');
-    expect(focusOf(app.screen.view.getState())).toBe('contexts');
+    expect(getFocus(app.screen.view.getState())).toBe('contexts');
   });
 });

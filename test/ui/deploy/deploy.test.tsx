@@ -2,10 +2,10 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { OwnKeys } from '../../../source/domain/own-keys.ts';
 import { releases } from '../../../source/domain/releases.ts';
-import { type DeployState, deployStepOf } from '../../../source/state/deploy/deploy-state.ts';
+import { type DeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
 import { deployExitMessage } from '../../../source/ui/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/core/screen.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { diskOf, imageOf, machineOf } from '../../helpers/machines.ts';
@@ -68,7 +68,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
     prepared: [],
     patches: [],
     isPractice: true,
-    step: () => deployStepOf(store.getState(), 0),
+    step: () => getNextDeployStep(store.getState(), 0),
     clearFailure: () => store.setState({ trouble: null }),
     add: (addresses: readonly string[]) => store.setState({ addresses }),
     remove: (gone: string) =>
@@ -104,7 +104,7 @@ async function openPages(opened: Opened = {}) {
       for (const key of keys) await app.press(key);
     },
     text: app.lastFrame,
-    page: () => focusOf(app.screen.view.getState()),
+    page: () => getFocus(app.screen.view.getState()),
   };
 }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { displayWidth } from '../../../source/text/width.ts';
-import { noticeOf } from '../../../source/ui/components/notice.tsx';
+import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
 import { placeHeader, selectHeader, separators } from '../../../source/ui/format/header.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, ok, readAt } from '../../helpers/nodes.ts';
@@ -120,8 +120,10 @@ describe('a virtual endpoint', () => {
 
   it('is marked, and the notice says why it matters, after everything else', () => {
     expect(textOf(virtual, 200)).toContain('via 192.168.1.100 (virtual)');
-    expect(noticeOf(virtual, [], null)).toMatch(/endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/);
-    expect(noticeOf(virtual, ['something'], null)).toBe('! something');
-    expect(noticeOf({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
+    expect(pickClusterNotice(virtual, [], null)).toMatch(
+      /endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/,
+    );
+    expect(pickClusterNotice(virtual, ['something'], null)).toBe('! something');
+    expect(pickClusterNotice({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { timeSince } from '../../../source/domain/age.ts';
 import { stateLine } from '../../../source/ui/core/services.ts';
 import { type LayoutNeeds, layoutScreen, panes } from '../../../source/ui/format/layout.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 
 const needs: LayoutNeeds = {
   columns: 120,
@@ -94,13 +94,13 @@ describe('the texts of a service', () => {
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
   ] as const)('%s %s', (state, health, message, text) => {
-    expect(textOf(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(text);
+    expect(lineToText(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(text);
   });
 
   it('say what happened last if there is room, unless they are running', () => {
     const up = { id: 'kubelet', state: 'Running', health: 'OK', message: 'fine', changedAt: null } as const;
-    expect(textOf(stateLine(up, 44)).trimEnd()).toBe('● running, healthy');
-    expect(textOf(stateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
-    expect(textOf(stateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
+    expect(lineToText(stateLine(up, 44)).trimEnd()).toBe('● running, healthy');
+    expect(lineToText(stateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
+    expect(lineToText(stateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
   });
 });

@@ -3,7 +3,7 @@ import type { LinePlace } from '../../../source/domain/logs/order.ts';
 import { type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
-import { formatOf } from '../../../source/ui/logs/format.ts';
+import { computeLogLayout } from '../../../source/ui/logs/format.ts';
 import { createDrawer, type Drawn } from '../../../source/ui/logs/log-row.tsx';
 import { nameSources } from '../../../source/ui/logs/source-names.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -15,7 +15,7 @@ function setUp() {
   const lab = readerLab();
   const draw = createDrawer(lab.reader, names);
   const format = (change: Partial<LogView> = {}, sources: readonly LogSource[] = [kubelet]) =>
-    formatOf(lab.view(change), nameSources(sources, names), { columns: 80, rows: 20 }, readAt);
+    computeLogLayout(lab.view(change), nameSources(sources, names), { columns: 80, rows: 20 }, readAt);
   const place = (source: LogSource, line: number): LinePlace => ({ ring: lab.archive.open(source), line });
   return { ...lab, draw, format, place };
 }

@@ -1,7 +1,12 @@
 import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LinePlace } from '../../../source/domain/logs/order.ts';
 import { type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
-import { type HeightOf, initialLogView, type LogView, type WindowSize } from '../../../source/ui/core/log-view.ts';
+import {
+  initialLogView,
+  type LineHeightGetter,
+  type LogView,
+  type WindowSize,
+} from '../../../source/ui/core/log-view.ts';
 import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -23,7 +28,7 @@ export function numbered(from: number, to: number): readonly string[] {
 export const numberOf = (place: LinePlace): number => Number(textAt(place).split(' ').at(-1));
 
 /** A window of so many rows, where each line takes one. */
-export const rowsOf = (rows: number, heightOf: HeightOf = () => 1): WindowSize => ({
+export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): WindowSize => ({
   rows,
   heightOf,
   key: `${rows}`,

@@ -5,7 +5,7 @@ import { displayWidth, graphemes } from '../../../source/text/width.ts';
 import type { Range } from '../../../source/ui/core/log-view.ts';
 import {
   type Body,
-  bodyOf,
+  buildLineBody,
   cutRow,
   type LogSpanRow,
   wrappedHeight,
@@ -46,10 +46,10 @@ const columns = fc.integer({ min: 1, max: 40 });
 describe('the text of a line', () => {
   const line = { time: null, level: 0, message: 'says', rest: 'a=1' } as const;
   it('is its message and, behind two blanks, the rest; raw as it was written', () => {
-    expect(bodyOf('raw', line, false)).toEqual({ text: 'says  a=1', messageEnd: 6 });
-    expect(bodyOf('raw', { ...line, rest: '' }, false)).toEqual({ text: 'says', messageEnd: 4 });
-    expect(bodyOf('raw', { ...line, message: '' }, false)).toEqual({ text: 'a=1', messageEnd: 0 });
-    expect(bodyOf('raw', line, true)).toEqual({ text: 'raw', messageEnd: 3 });
+    expect(buildLineBody('raw', line, false)).toEqual({ text: 'says  a=1', messageEnd: 6 });
+    expect(buildLineBody('raw', { ...line, rest: '' }, false)).toEqual({ text: 'says', messageEnd: 4 });
+    expect(buildLineBody('raw', { ...line, message: '' }, false)).toEqual({ text: 'a=1', messageEnd: 0 });
+    expect(buildLineBody('raw', line, true)).toEqual({ text: 'raw', messageEnd: 3 });
   });
 });
 

@@ -3,7 +3,7 @@ import { loading } from '../../../source/domain/loaded.ts';
 import { containerLog, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { LogChoice, Picker } from '../../../source/ui/core/log-view.ts';
-import { chosenPart, logChoicesOf, matching, toggleChoice } from '../../../source/ui/logs/picker.ts';
+import { chosenPart, listLogChoices, matching, toggleChoice } from '../../../source/ui/logs/picker.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
@@ -12,7 +12,7 @@ const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map
 const choices = (
   nodes: readonly NodeRecord[],
   { selected = null, containers = {} }: { selected?: string | null; containers?: Picker['containers'] } = {},
-) => logChoicesOf(nodes, selected, containers);
+) => listLogChoices(nodes, selected, containers);
 const named = (all: readonly LogChoice[], label: string): LogChoice => {
   const found = all.find((one) => labelOf(one) === label);
   if (!found) throw new Error(`no ${label} in ${labels(all).join(', ')}`);

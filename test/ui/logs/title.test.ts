@@ -6,7 +6,7 @@ import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
 import { describeLogErrors, emptyText, logTitle, noLogText } from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
-import { etcd, kubelet, numbered, readerLab, rowsOf } from './lab.ts';
+import { checkRows, etcd, kubelet, numbered, readerLab } from './lab.ts';
 
 const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen' : address);
 const followed = (source = kubelet, status: FollowedLog['status'] = 'following', error: string | null = null) => ({
@@ -19,7 +19,7 @@ function titleOf(sources: readonly FollowedLog[], change: Partial<LogView> = {},
   const lab = readerLab({ memoryBytes: 100_000 });
   lab.add(numbered(1, count));
   const view = lab.view(change);
-  const page = lab.reader.page(view, rowsOf(10));
+  const page = lab.reader.page(view, checkRows(10));
   return logTitle({ version: 1, sources }, view, lab.reader, page, { nodeNames: names, columns });
 }
 
@@ -68,7 +68,7 @@ it('says that requests to machined are hidden, and what shows them', () => {
   const lab = readerLab();
   lab.add(['2026/12/21 03:43:59 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)'], machined);
   const view = lab.view();
-  const page = lab.reader.page(view, rowsOf(10));
+  const page = lab.reader.page(view, checkRows(10));
   const state = { version: 1, sources: [followed(machined)] };
   expect(logTitle(state, view, lab.reader, page, { nodeNames: names, columns: 80 })).toBe(
     'ryzen · machined log · following · API requests hidden (o)',

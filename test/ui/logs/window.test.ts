@@ -5,13 +5,13 @@ import { allLines, type LinePlace } from '../../../source/domain/logs/order.ts';
 import {
   createFollowWindow,
   fillDown,
+  findTopLine,
   followCursor,
   isWholeIn,
   nearest,
-  topOf,
 } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
-import { kubelet, numbered, numberOf, rowsOf } from './lab.ts';
+import { checkRows, kubelet, numbered, numberOf } from './lab.ts';
 
 function logOf(count: number, memoryBytes = 1_000_000) {
   const archive = createArchive(memoryBytes);
@@ -65,7 +65,7 @@ describe('the lines of a window', () => {
   it('end with a line, and begin with the first that has room then, or with that line', () => {
     fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
-        const top = topOf(log.order, log.at(line), rows, heightsBy(list));
+        const top = findTopLine(log.order, log.at(line), rows, heightsBy(list));
         const first = top ? numberOf(top) : -1;
         const sum = (from: number) => list.slice(from, line + 1).reduce((all, height) => all + height, 0);
         expect(first === line || sum(first) <= rows).toBe(true);
@@ -77,7 +77,7 @@ describe('the lines of a window', () => {
   it('are none of an empty log', () => {
     const empty = allLines(createArchive(1000));
     expect(fillDown(empty, null, 5, () => 1).places).toEqual([]);
-    expect(topOf(empty, null, 5, () => 1)).toBeNull();
+    expect(findTopLine(empty, null, 5, () => 1)).toBeNull();
     expect(nearest(empty, log.at(3))).toBeNull();
   });
 
@@ -119,7 +119,7 @@ describe('the window of a log that is followed', () => {
     const turns: number[] = [];
     let top: number | null = null;
     for (let count = 1; count < 60; count++) {
-      const places = numbers(follow.places(order, rowsOf(10)));
+      const places = numbers(follow.places(order, checkRows(10)));
       if (top !== null && places[0] !== top) turns.push(count);
       top = places[0] ?? null;
       expect(places.at(-1)).toBe(count - 1);
@@ -132,30 +132,30 @@ describe('the window of a log that is followed', () => {
   it('begins full, is full again after it was left, at another size, and for another order', () => {
     const { archive, order } = logOf(100);
     const follow = createFollowWindow(archive);
-    expect(numbers(follow.places(order, rowsOf(10)))[0]).toBe(90);
+    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(90);
     appendLines(archive, kubelet, numbered(100, 100));
-    expect(numbers(follow.places(order, rowsOf(10)))[0]).toBe(93);
+    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(93);
     follow.leave();
-    expect(numbers(follow.places(order, rowsOf(10)))[0]).toBe(91);
-    expect(numbers(follow.places(order, rowsOf(20)))[0]).toBe(81);
-    expect(numbers(follow.places(allLines(archive), rowsOf(20)))[0]).toBe(81);
+    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(91);
+    expect(numbers(follow.places(order, checkRows(20)))[0]).toBe(81);
+    expect(numbers(follow.places(allLines(archive), checkRows(20)))[0]).toBe(81);
   });
 
   it('is full where more has come than a turn makes room for', () => {
     const { archive, order } = logOf(10);
     const follow = createFollowWindow(archive);
-    follow.places(order, rowsOf(12));
+    follow.places(order, checkRows(12));
     appendLines(archive, kubelet, numbered(10, 49));
-    expect(numbers(follow.places(order, rowsOf(12)))).toHaveLength(12);
+    expect(numbers(follow.places(order, checkRows(12)))).toHaveLength(12);
   });
 
   it('goes with the lines when the oldest are dropped', () => {
     const { archive, order } = logOf(10, 40_000);
     const follow = createFollowWindow(archive);
-    expect(numbers(follow.places(order, rowsOf(50)))[0]).toBe(0);
+    expect(numbers(follow.places(order, checkRows(50)))[0]).toBe(0);
     appendLines(archive, kubelet, numbered(10, 3000));
     expect(archive.open(kubelet).first).toBeGreaterThan(10);
-    const places = numbers(follow.places(order, rowsOf(50)));
+    const places = numbers(follow.places(order, checkRows(50)));
     expect(places.at(-1)).toBe(3000);
     expect(places.length).toBeGreaterThanOrEqual(26);
   });
@@ -170,7 +170,7 @@ describe('the window of a log that is followed', () => {
           const follow = createFollowWindow(archive);
           const heightOf = heightsBy(list);
           for (let count = 1; count <= list.length; count++) {
-            const places = follow.places(order, rowsOf(rows, heightOf));
+            const places = follow.places(order, checkRows(rows, heightOf));
             expect(numbers(places).at(-1)).toBe(count - 1);
             expect(places.reduce((sum, place) => sum + heightOf(place), 0)).toBeLessThanOrEqual(rows);
             appendLines(archive, kubelet, numbered(count, count));

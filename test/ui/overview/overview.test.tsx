@@ -3,7 +3,7 @@ import { lastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { plannedOutageOf } from '../../../source/ui/overview/planned.ts';
+import { selectPlannedOutage } from '../../../source/ui/overview/planned.ts';
 import { applyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -83,7 +83,7 @@ describe('a node that a run has taken down', () => {
     const { state } = view.run;
     const plan = { ...state.plan, task: { ...applyTask, overrides: [] } };
     const run = { ...view.run, state: { ...state, plan, action: 'reboot' as const } };
-    expect(plannedOutageOf({ ...view, run })?.words).toBe('rebooting intel, 2 of 3');
+    expect(selectPlannedOutage({ ...view, run })?.words).toBe('rebooting intel, 2 of 3');
   });
 
   it('does not hide a problem of another node', async () => {

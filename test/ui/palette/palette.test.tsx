@@ -4,7 +4,7 @@ import { withSubcommands } from '../../../source/commands/command.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { PageSources } from '../../../source/ui/core/data-sources.ts';
 import type { Screen } from '../../../source/ui/core/screen.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { changePage } from '../../../source/ui/pages/commands.ts';
 import { isAction, listedEntries, paletteEntries } from '../../../source/ui/palette/entries.ts';
 import { openPalette } from '../../../source/ui/palette/palette-page.ts';
@@ -20,7 +20,7 @@ afterEach(unmountAllFrames);
 
 const escapeKey = '\u001b';
 const downKey = '\u001b[B';
-const focus = ({ screen }: AppFrame) => focusOf(screen.view.getState());
+const focus = ({ screen }: AppFrame) => getFocus(screen.view.getState());
 const rows = ({ lastFrame }: AppFrame) =>
   lastFrame()
     .split('\n')
@@ -223,7 +223,7 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
   const led = typedText.map(([typed]) => {
     screen.view.setState(nodes, true);
     lead(screen, typed);
-    return [typed, focusOf(screen.view.getState())];
+    return [typed, getFocus(screen.view.getState())];
   });
   screen.view.setState(nodes, true);
   expect(led).toEqual(typedText);
@@ -241,7 +241,7 @@ it('reaches every command by its name: its page, the action on the selected row,
     if (first?.line) return `${name}: ${first.line}`;
     if (first?.binding?.isOfRow) return `${name}: ${first.keys} in ${first.place}`;
     first?.run();
-    return `${name}: ${focusOf(screen.view.getState())}`;
+    return `${name}: ${getFocus(screen.view.getState())}`;
   });
   screen.view.setState(nodes, true);
   expect(reached.join('\n')).toMatchInlineSnapshot(`
@@ -314,12 +314,12 @@ it('leaves a log that was opened from a node for good', async () => {
   const { screen, press } = await renderApp(clusterOf(homelabNodes));
   openNode(screen, '192.168.1.101', 'services');
   showTabLog(screen, serviceLog('192.168.1.101', 'kubelet'));
-  expect(focusOf(screen.view.getState())).toBe('logs');
+  expect(getFocus(screen.view.getState())).toBe('logs');
   lead(screen, 'nodes');
   const { node, log } = screen.view.getState();
   expect([node.behindLog, log.picked]).toEqual([null, null]);
   await press('l');
-  expect(focusOf(screen.view.getState())).toBe('log');
+  expect(getFocus(screen.view.getState())).toBe('log');
 });
 
 it('names the list of actions for a key that the user has given to something else', async () => {
@@ -370,7 +370,7 @@ it('finds every action from every page, and does none of another page', async ()
       screen.view.setState(before, true);
       openPalette(screen);
       run();
-      const at = focusOf(screen.view.getState());
+      const at = getFocus(screen.view.getState());
       expect([place, chosenAt[place]], `${id} from ${page}`).toContain(at);
       const hint = binding.focus.includes(at) ? /^press \S+ to / : /^first .*, then press \S+$/;
       expect(screen.view.getState().note, `${id} from ${page}`).toMatch(hint);

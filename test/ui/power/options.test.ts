@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { optionsOf } from '../../../source/ui/power/options.ts';
+import { listPowerOptions } from '../../../source/ui/power/options.ts';
 import type { Abilities } from '../../../source/ui/power/plan.ts';
-import { applyTask, defaultTasks, storyOf } from '../../../source/ui/power/tasks.ts';
+import { applyTask, defaultTasks, explainPowerTask } from '../../../source/ui/power/tasks.ts';
 
 const able: Abilities = { drainBlocker: null, forceBlocker: null, hasControlPlane: true };
 
@@ -20,7 +20,7 @@ const presses = fc.array(
 );
 
 function pressed(task: PowerTask, abilities: Abilities, { option: number, isForward }: Press): PowerTask {
-  const options = optionsOf(task, abilities);
+  const options = listPowerOptions(task, abilities);
   const option = options[number % Math.max(1, options.length)];
   if (!option) return task;
   if (option.blocker) return task;
@@ -28,17 +28,17 @@ function pressed(task: PowerTask, abilities: Abilities, { option: number, isForw
 }
 
 function expectSound(task: PowerTask, abilities: Abilities): void {
-  for (const { values = [], typed } of optionsOf(task, abilities)) {
+  for (const { values = [], typed } of listPowerOptions(task, abilities)) {
     expect(values.filter(({ isCurrent }) => isCurrent)).toHaveLength(typed ? 0 : 1);
   }
-  expect(storyOf(task, abilities).isForGood).toBe(task.kind === 'reset');
+  expect(explainPowerTask(task, abilities).isForGood).toBe(task.kind === 'reset');
   if (task.kind !== 'reset') return;
   expect(task.wipeMode === 'system-disk' && task.userDisks.length > 0).toBe(false);
   expect(task.wipeMode === 'user-disks' && task.labels.length > 0).toBe(false);
 }
 
 it('asks for Kubernetes versions only where the folder names them: an edit is applied whole', () => {
-  const namesOf = (task: PowerTask) => optionsOf(task, able).map(({ key }) => key);
+  const namesOf = (task: PowerTask) => listPowerOptions(task, able).map(({ key }) => key);
   expect(namesOf(applyTask)).toEqual(['trial', 'removes', 'kubernetes']);
   expect(namesOf({ ...applyTask, source: 'edit' })).toEqual(['trial']);
 });
@@ -60,7 +60,7 @@ it.each(Object.entries(defaultTasks))(
 
 it('what cannot be done is left out, in both directions', () => {
   const task: PowerTask = { kind: 'reboot', mode: 'default', drain: false };
-  const [mode, drain] = optionsOf(task, { ...able, forceBlocker: 'too old', drainBlocker: 'too old' });
+  const [mode, drain] = listPowerOptions(task, { ...able, forceBlocker: 'too old', drainBlocker: 'too old' });
   expect(mode?.next?.(-1)).toMatchObject({ mode: 'powercycle' });
   expect(drain).toMatchObject({ blocker: 'too old' });
   expect(drain?.next).toBeUndefined();
@@ -90,7 +90,7 @@ it.each([
   ],
   [{ reboot: false }, 'wipes the whole system disk; cannot be undone', /powers off. It cannot be started from here/],
 ])('a reset with %j says so', (change, short, sentence) => {
-  const story = storyOf({ ...defaultTasks.reset, ...change } as PowerTask, able);
+  const story = explainPowerTask({ ...defaultTasks.reset, ...change } as PowerTask, able);
   expect(story.short).toBe(short);
   expect(story.sentences.join(' ')).toMatch(sentence);
 });
@@ -102,13 +102,13 @@ it.each([
   [{ graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] }, /rejoins the cluster/, /dead|Node object/],
   [{ graceful: false, labels: ['EPHEMERAL'] }, /dead/, /Node object/],
 ])('a reset with %j says what is left of it elsewhere', (change, said, unsaid) => {
-  const story = storyOf({ ...defaultTasks.reset, ...change } as PowerTask, able).sentences.join(' ');
+  const story = explainPowerTask({ ...defaultTasks.reset, ...change } as PowerTask, able).sentences.join(' ');
   expect(story).toMatch(said);
   expect(story).not.toMatch(unsaid);
 });
 
 it('disks are read with commas and blanks between', () => {
-  const disks = optionsOf(defaultTasks.reset, able).find(({ key }) => key === 'userDisks')?.typed;
+  const disks = listPowerOptions(defaultTasks.reset, able).find(({ key }) => key === 'userDisks')?.typed;
   expect(disks?.take(' /dev/sdb ,/dev/disk/by-id/nvme-X_1.2:3 ')).toMatchObject({
     userDisks: ['/dev/sdb', '/dev/disk/by-id/nvme-X_1.2:3'],
   });
@@ -119,7 +119,7 @@ it('disks are read with commas and blanks between', () => {
 });
 
 it('a reset says that talosctl by itself powers off, and claims no number of members', () => {
-  const words = storyOf(defaultTasks.reset, able).sentences.join(' ');
+  const words = explainPowerTask(defaultTasks.reset, able).sentences.join(' ');
   expect(words).toContain('powers off unless you add --reboot');
   expect(words).not.toContain('three members');
 });

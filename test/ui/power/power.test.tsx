@@ -4,7 +4,7 @@ import type { PowerRequest } from '../../../source/domain/power/types.ts';
 import { begin as beginMachine } from '../../../source/domain/run/machine.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabMembers, homelabNode, ok } from '../../helpers/nodes.ts';
@@ -113,7 +113,7 @@ describe('opening', () => {
     const { power, app } = await open(keys, { marked: [intel, '192.168.1.103'] });
     expect(power.planned.map(({ addresses }) => addresses)).toEqual([[ryzen]]);
     await app.press(escapeKey);
-    expect(focusOf(app.screen.view.getState())).toBe('node-overview');
+    expect(getFocus(app.screen.view.getState())).toBe('node-overview');
   });
 
   it('from a page with other rows, only goes to the nodes', async () => {

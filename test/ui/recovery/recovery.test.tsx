@@ -3,7 +3,7 @@ import type { RecoveryChange, RecoveryGuide, RecoveryResult } from '../../../sou
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { handleKey, handlePaste } from '../../../source/ui/keys/handle-key.ts';
 import { formatExitMessage } from '../../../source/ui/run/quit.ts';
 import { type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
@@ -52,7 +52,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
     begun,
     done,
     type,
-    focus: () => focusOf(app.screen.view.getState()),
+    focus: () => getFocus(app.screen.view.getState()),
     note: () => app.screen.view.getState().note,
     async start() {
       await type('V', '\r', 'backup.db', '\r', 'c');

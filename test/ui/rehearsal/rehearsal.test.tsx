@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { faultsOf } from '../../../source/program/practice/practice.ts';
+import { createFaultControls } from '../../../source/program/practice/practice.ts';
 import { createPractice } from '../../../source/simulator/practice.ts';
 import type { AppFrame } from '../../helpers/app.tsx';
 import { renderApp } from '../../helpers/app.tsx';
@@ -21,7 +21,7 @@ async function open({ isPractice = true, hasFault = false } = {}) {
     choices,
     async () => choices,
   );
-  const faults = isPractice ? { faults: faultsOf(practice) } : {};
+  const faults = isPractice ? { faults: createFaultControls(practice) } : {};
   const app = await renderApp(clusterOf(homelabNodes), { columns: 100, rows: 30, upgrade, ...faults });
   return { app, practice, upgrade };
 }

@@ -1,5 +1,5 @@
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
-import { reportOf } from '../../../source/domain/run/report.ts';
+import { buildRunReport } from '../../../source/domain/run/report.ts';
 import type { PendingConfirmation, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';
@@ -209,7 +209,7 @@ export const runViews = {
   'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), sightings }),
   ended: ours(complete, {
     report,
-    ended: reportOf({
+    ended: buildRunReport({
       state: complete,
       journal: '',
       startedAt: 0,

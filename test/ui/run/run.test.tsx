@@ -3,9 +3,9 @@ import { kernelLog } from '../../../source/domain/logs/source.ts';
 import { setOwnKeys } from '../../../source/domain/own-keys.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { Faults } from '../../../source/ui/core/screen.ts';
-import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { windowOfNodes } from '../../../source/ui/run/node-lines.ts';
-import { lineOf, textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText, toLine } from '../../../source/ui/text/lines.ts';
 import { unchanged } from '../../domain/run/run-lab.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -106,8 +106,8 @@ it.each([
   [3, ['… 2 more above', 'c', 'd', '… 3 more below']],
   [6, ['… 4 more above', 'e', 'f', 'g']],
 ])('fills its room with the nodes around number %i', (at, shown) => {
-  const rows = [...'abcdefg'].map((name) => lineOf(name));
-  expect(windowOfNodes(rows, at, 4).map((line) => textOf(line).trim())).toEqual(shown);
+  const rows = [...'abcdefg'].map((name) => toLine(name));
+  expect(windowOfNodes(rows, at, 4).map((line) => lineToText(line).trim())).toEqual(shown);
 });
 
 describe('the question', () => {
@@ -424,7 +424,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toContain('Untouched');
     await app.press('x');
     await type(app, 'abort\r');
-    expect(focusOf(app.screen.view.getState())).toBe('report');
+    expect(getFocus(app.screen.view.getState())).toBe('report');
     await app.press('q');
     expect(header(app)).toContain('upgrade ended: aborted');
   });

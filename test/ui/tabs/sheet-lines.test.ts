@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
 import { sectionLines } from '../../../source/ui/tabs/sheet-lines.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 import type { Section, SheetColumn } from '../../../source/views/sheet.ts';
 
 const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly string[])[]): Section => ({
@@ -15,7 +15,7 @@ const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly st
 
 const shown = (given: Section, room: number): readonly string[] => {
   const { titles, rows } = sectionLines(given, room);
-  return [titles, ...rows].map((line) => textOf(line).trimEnd());
+  return [titles, ...rows].map((line) => lineToText(line).trimEnd());
 };
 
 const processes = section(
@@ -51,7 +51,7 @@ describe('the lines of a section', () => {
     );
     for (let room = 1; room < 60; room++) {
       const { titles, rows } = sectionLines(wide, room);
-      const widths = rows.map((line) => displayWidth(textOf(line)));
+      const widths = rows.map((line) => displayWidth(lineToText(line)));
       // What cannot leave is cut by the page.
       if (room >= 8) expect(Math.max(...widths)).toBeLessThanOrEqual(room);
       expect(rows).toHaveLength(2);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
 import { keyOfTab, tabBar } from '../../../source/ui/tabs/tab-bar.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 import { tabNames } from '../../../source/views/tabs/tabs.ts';
 
 const bar = (open: (typeof tabNames)[number], columns: number, name = 'ryzen'): string =>
-  textOf(tabBar(name, open, columns)).trimEnd();
+  lineToText(tabBar(name, open, columns)).trimEnd();
 
 describe('the bar of tabs', () => {
   it('shows all of them where there is room', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { exactCommandLines, plannedStepLines } from '../../../source/ui/text/commands.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 import { type ProgressPhase, progressLines } from '../../../source/ui/text/progress.ts';
 
 const hash = '613e1592'.repeat(8);
@@ -9,14 +9,14 @@ const upgrade = (node: string): string =>
   `talosctl upgrade --image factory.talos.dev/metal-installer/${hash}:v1.13.3 -n ${node} ${flags}`;
 
 it.each([40, 80, 120, 200])('an exact command loses no character at %i columns', (columns) => {
-  const lines = exactCommandLines(upgrade('10.0.0.1'), columns).map(textOf);
+  const lines = exactCommandLines(upgrade('10.0.0.1'), columns).map(lineToText);
   expect(lines.join('').replaceAll(' ', '')).toBe(upgrade('10.0.0.1').replaceAll(' ', ''));
   expect(lines.filter((line) => line.length > columns)).toEqual([]);
 });
 
 it('a plan says shared flags and hashes once', () => {
   const steps = ['10.0.0.1', '10.0.0.2'].map((node) => ({ title: node, commands: [upgrade(node)] }));
-  expect(plannedStepLines(steps, 120).map(textOf).slice(3)).toEqual([
+  expect(plannedStepLines(steps, 120).map(lineToText).slice(3)).toEqual([
     ' 10.0.0.2',
     '   talosctl upgrade --image factory.talos.dev/metal-installer/613e1592…:v1.13.3 -n 10.0.0.2',
     '',
@@ -28,7 +28,7 @@ it('a plan says shared flags and hashes once', () => {
 
 it('a plan keeps a flag that differs, and tells hashes with the same start apart', () => {
   const commands = [`talosctl a ${hash} --context one`, `talosctl b ${hash.slice(0, -1)}0 --context two`];
-  const lines = plannedStepLines([{ title: '', commands }], 120).map((line) => textOf(line).trim());
+  const lines = plannedStepLines([{ title: '', commands }], 120).map((line) => lineToText(line).trim());
   expect(lines).toEqual(expect.arrayContaining(commands));
 });
 
@@ -40,14 +40,14 @@ it('a bar is never full before its phase is done, and a slow phase says so', () 
     endedAt: null,
     usualMs: 60_000,
   };
-  const at = (now: number): string => progressLines([drain], now, 80, 5).map(textOf).join();
+  const at = (now: number): string => progressLines([drain], now, 80, 5).map(lineToText).join();
   expect(at(30_000)).toMatch(/ ━{10}─{10} +30 s {2}usually 1 min/);
   expect(at(600_000)).toMatch(/━─ +10 min {2}slower than the usual 1 min/);
 });
 
 it('a plan lists many commands that differ only in their node by their nodes', () => {
   const commands = ['a -n n1', 'a -n n2', 'a -n n3', 'a -n n4', 'b -n n1', 'b -n n2'];
-  expect(plannedStepLines([{ title: 'pull', commands }], 80).map(textOf)).toEqual([
+  expect(plannedStepLines([{ title: 'pull', commands }], 80).map(lineToText)).toEqual([
     ' pull',
     '   a -n n1',
     '   the same command for n2, n3, n4',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Timeline, TimelineEntry } from '../../../source/domain/timeline/types.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 import { timelineLines } from '../../../source/ui/timeline/pane-lines.ts';
 
 const hour = 3_600_000;
@@ -25,7 +25,7 @@ const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
     now,
     50,
     rows,
-  ).map(textOf);
+  ).map(lineToText);
 
 it('separates what is new from what is older, and marks a time that is not exact', () => {
   const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { gravity: 'bad', notBefore: now - 9 * hour })];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { pathLines, verdictInShort } from '../../../source/ui/pages/plan-lines.ts';
-import { textOf } from '../../../source/ui/text/lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
 const planTo = (version: string) => makePlan(makeInput({ choices: { target: { version, image: null } } }));
@@ -9,6 +9,6 @@ const planTo = (version: string) => makePlan(makeInput({ choices: { target: { ve
 it('calls a downgrade one', () => {
   const plan = planTo('v1.13.0');
   expect(verdictInShort(plan).text).toBe('✔ ready to downgrade 3 nodes');
-  expect(pathLines(plan.path, 80).map(textOf)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);
+  expect(pathLines(plan.path, 80).map(lineToText)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);
   expect(verdictInShort(planTo('v1.13.9')).text).toBe('✔ ready');
 });

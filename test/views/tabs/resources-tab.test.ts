@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
-import { commandOf, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartCommand, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,
@@ -246,7 +246,7 @@ describe('what is watched', () => {
 
 describe('what is asked for', () => {
   const commands = (choice: Partial<Choice>) =>
-    resourcesTab.parts(choose(choice), null).map((part) => commandOf(part).join(' '));
+    resourcesTab.parts(choose(choice), null).map((part) => getPartCommand(part).join(' '));
 
   it('is the type by the name it has, and nothing that is a flag', () => {
     expect(commands({})).toEqual(['get rd -o json']);

@@ -3,7 +3,7 @@ import { tabText } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { commandOf, type WantedPart, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartCommand, type WantedPart, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -128,7 +128,7 @@ describe('the arguments of the kernel', () => {
   it('stand in a file before Talos 1.11, for os:admin only', () => {
     const state = onTalos('v1.10.9');
     const commands = (node: ClusterState) =>
-      securityTab.parts(initialChoices, node.nodes.byId[ryzen] ?? null).map((part) => commandOf(part).join(' '));
+      securityTab.parts(initialChoices, node.nodes.byId[ryzen] ?? null).map((part) => getPartCommand(part).join(' '));
     expect(commands(state)).toContain('read /proc/cmdline');
     expect(commands(onTalos('v1.11.0'))).toContain('get cmdline -o json');
     expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain('▲ nopti');

@@ -35,7 +35,7 @@ function changedCheckLines(before: Plan | null, now: Plan): readonly string[] {
   });
 }
 
-const readingOf = ({ checks }: Plan): readonly string[] =>
+const listPendingCheckTitles = ({ checks }: Plan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
 
 /** The user overrides such a blocker by typing the node's name. */
@@ -47,7 +47,7 @@ interface Overridable {
   readonly finding: Finding;
 }
 
-function overridablesOf({ checks, nodes }: Plan): readonly Overridable[] {
+function listOverridableBlockers({ checks, nodes }: Plan): readonly Overridable[] {
   return checks.flatMap((check) =>
     openBlockers(check.findings).flatMap((finding) => {
       const { address } = finding;
@@ -71,7 +71,7 @@ interface LastPrintedPlan {
 
 function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
   if (!plan) return [];
-  const reading = readingOf(plan);
+  const reading = listPendingCheckTitles(plan);
   return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : planVerdict(plan).text];
 }
 
@@ -96,7 +96,7 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
     const plan = upgrade.plan(choices);
     void dialogue.say(changedCheckLines(printed.plan, plan));
     printed.plan = plan;
-    if (readingOf(plan).length > 0) return;
+    if (listPendingCheckTitles(plan).length > 0) return;
     clearTimeout(deadline);
     clearInterval(life);
     resolve();
@@ -135,7 +135,7 @@ async function override(planning: Planning, choices: Choices, one: Overridable):
 }
 
 async function overrideOne(planning: Planning, choices: Choices): Promise<Choices> {
-  const open = overridablesOf(planning.upgrade.plan(choices));
+  const open = listOverridableBlockers(planning.upgrade.plan(choices));
   if (open.length === 0) {
     await planning.dialogue.say(['none of the findings can be overridden']);
     return choices;

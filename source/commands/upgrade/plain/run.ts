@@ -1,5 +1,5 @@
 import type { Choices } from '../../../domain/preflight/plan.ts';
-import { nextOf } from '../../../domain/run/report.ts';
+import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
@@ -36,7 +36,8 @@ async function upgradeCluster(
   const view = opened.upgrade.run.getState();
   if (!hasUpgraded(view)) return exitCode;
   await updateFolder(talk, setup);
-  const isPathDone = exitCode === exitCodes.healthy && view.kind === 'ours' && nextOf(view.run.state) === null;
+  const isPathDone =
+    exitCode === exitCodes.healthy && view.kind === 'ours' && describeNextUpgradeStep(view.run.state) === null;
   if (isPathDone) await finishManifests(talk, setup, 'Talos');
   return exitCode;
 }

@@ -1,5 +1,5 @@
 import type { HealthObservation, NoticedChange } from '../../../domain/changes/looks.ts';
-import { someOf } from '../../../domain/words.ts';
+import { formatShortList } from '../../../domain/words.ts';
 import { clockTime } from '../../../views/words.ts';
 
 /** A message about a node or about etcd. */
@@ -15,7 +15,7 @@ const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
 function describeHealth({ health, reasons, short }: HealthObservation, since: string, isShort: boolean): string {
-  const reasonText = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
+  const reasonText = isShort ? short : reasons.length === 0 ? null : formatShortList(reasons, maxReasonsPerLine);
   return `${health}${since}${reasonText === null ? '' : `: ${reasonText}`}`;
 }
 
@@ -25,7 +25,7 @@ function describeCordonChange(before: HealthObservation, now: HealthObservation)
 }
 
 /** One change may produce several messages, e.g. a new version and that the node is healthy again. */
-function linesOf({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
+function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
   const start = ` since ${clockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
   const { name, version } = now;
@@ -43,7 +43,7 @@ function linesOf({ before, now, since }: NoticedChange, isShort: boolean): reado
 function joined(lines: readonly Line[]): readonly string[] {
   const namesBy = Map.groupBy(lines, ({ words }) => words);
   return [...namesBy].map(([words, own]) => {
-    const names = someOf(
+    const names = formatShortList(
       own.map(({ name }) => name),
       maxNamesPerLine,
     );
@@ -54,7 +54,7 @@ function joined(lines: readonly Line[]): readonly string[] {
 /** Returns one line per change, with the node, what changed and since when. */
 export function changeLines(changes: readonly NoticedChange[]): readonly string[] {
   const isShort = changes.length > maxDetailedLines;
-  return joined(changes.flatMap((change) => linesOf(change, isShort)));
+  return joined(changes.flatMap((change) => describeChange(change, isShort)));
 }
 
 /** Lists everything that is currently not healthy. */

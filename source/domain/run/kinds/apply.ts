@@ -104,7 +104,7 @@ interface Judged {
 /** This identifies a configuration. If the disk is unreadable (before Talos 1.10), its content is inferred. */
 type Place = 'new' | 'old' | 'other';
 
-const placeOf = ({ from, to }: Replacement, digest: string): Place =>
+const identifyConfigVersion = ({ from, to }: Replacement, digest: string): Place =>
   digest === to ? 'new' : digest === from ? 'old' : 'other';
 
 /** The verdict depends on which configuration is active and which one is on the disk. */
@@ -116,8 +116,8 @@ export function verdictOfApply(judged: Judged): StepVerdict {
     return waiting('on its way', ['its configuration cannot be read']);
   }
   const { configuration } = before;
-  const used = placeOf(configuration, active);
-  const kept = disk === null ? assumedDisk(configuration, step) : placeOf(configuration, disk);
+  const used = identifyConfigVersion(configuration, active);
+  const kept = disk === null ? assumedDisk(configuration, step) : identifyConfigVersion(configuration, disk);
   const others = othersChange(configuration, used, kept, step);
   if (others !== null) return { condition: 'not as planned', reasons: [others], isFinal: step.end !== null };
   if (used === 'new' && kept === 'new') return settled(judged, configuration);

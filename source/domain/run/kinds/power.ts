@@ -16,7 +16,7 @@ import type { Judged, Kind } from './kind.ts';
 
 type Power = Exclude<PowerStepTask, { readonly kind: 'apply' }>;
 
-type Of<Name extends Power['kind']> = Extract<Power, { readonly kind: Name }>;
+type PowerTaskOfKind<Name extends Power['kind']> = Extract<Power, { readonly kind: Name }>;
 
 const shared = {
   takesDown: true,
@@ -34,7 +34,7 @@ const shared = {
     }),
 };
 
-export const rebootKind: Kind<Of<'reboot'>> = {
+export const rebootKind: Kind<PowerTaskOfKind<'reboot'>> = {
   ...shared,
   noun: 'reboot',
   participle: 'rebooted',
@@ -43,7 +43,7 @@ export const rebootKind: Kind<Of<'reboot'>> = {
   wanted: 'rebooted',
 };
 
-export const shutdownKind: Kind<Of<'shutdown'>> = {
+export const shutdownKind: Kind<PowerTaskOfKind<'shutdown'>> = {
   ...shared,
   noun: 'shutdown',
   participle: 'shut down',
@@ -63,7 +63,7 @@ export function rollbackResult(from: string, seen: Observation | null): string |
   return `went ${wentForward(from, seen) ? 'forward' : 'back'} to ${seen.version}`;
 }
 
-export const rollbackKind: Kind<Of<'rollback'>> = {
+export const rollbackKind: Kind<PowerTaskOfKind<'rollback'>> = {
   ...shared,
   noun: 'rollback',
   participle: 'rolled back',
@@ -77,7 +77,7 @@ export const rollbackKind: Kind<Of<'rollback'>> = {
   },
 };
 
-export const resetKind: Kind<Of<'reset'>> = {
+export const resetKind: Kind<PowerTaskOfKind<'reset'>> = {
   ...shared,
   noun: 'reset',
   participle: 'reset',

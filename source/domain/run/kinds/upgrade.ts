@@ -1,4 +1,4 @@
-import { compareMinors, minorOf } from '../../minors.ts';
+import { compareMinors, getMinorVersion } from '../../minors.ts';
 import type { TalosStep } from '../../preflight/plan.ts';
 import { extensionName } from '../../schematic-change.ts';
 import {
@@ -35,7 +35,7 @@ export const upgradeKind: Kind = {
   judge({ node, own, before, step, now }) {
     const { action, end } = step;
     const installed = action === 'reboot' ? own.installed : step.installed;
-    const verdict = verdictOf(before, expectedOf(node, action), now, { end, installed });
+    const verdict = assessUpgrade(before, getExpectedSystem(node, action), now, { end, installed });
     return action === 'rollback' ? verdictOfRollback(node, verdict, now) : verdict;
   },
   // If the failed version is still the default, a retry would keep it and delete the working installation.
@@ -69,7 +69,7 @@ export const upgradeKind: Kind = {
 };
 
 /** For the previous installation, only the version is known. */
-function expectedOf(node: RunNode, action: Action): Expected {
+function getExpectedSystem(node: RunNode, action: Action): Expected {
   const isMember = node.role === 'controlplane';
   return action === 'rollback'
     ? { version: node.fromVersion, schematic: null, extensions: [], isMember }
@@ -94,7 +94,7 @@ export interface UpgradeCommandStatus {
  * The verdict is based on the node's current state, never on talosctl's report, because talosctl prints "post check
  * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
-export function verdictOf(
+export function assessUpgrade(
   before: Before,
   expected: Expected,
   now: Observation,
@@ -127,7 +127,7 @@ function afterBoot(
   }
   const faults = [...versionFaults(expected, now), ...systemFaults(expected, now)];
   if (faults.length > 0) return { condition: 'not as planned', reasons: [...faults, ...problems], isFinal };
-  const untold = untoldOf(expected, now);
+  const untold = listUnverifiedFacts(expected, now);
   if (untold.length === 0 && isWell(before, expected, now) && isLeftCordoned(before, now)) {
     return waiting('left cordoned', problems);
   }
@@ -165,7 +165,7 @@ function systemFaults(expected: Expected, now: Observation): readonly string[] {
 }
 
 /** These facts must be known before the node counts as upgraded. */
-function untoldOf(expected: Expected, now: Observation): readonly string[] {
+function listUnverifiedFacts(expected: Expected, now: Observation): readonly string[] {
   return [
     ...(expected.schematic !== null && now.schematic === null ? ['its schematic is unknown'] : []),
     ...(expected.extensions.length > 0 && now.extensions === null ? ['its extensions are unknown'] : []),
@@ -280,6 +280,6 @@ function runsOld(node: NodeState | undefined): boolean {
  */
 export function hasOldEtcd(version: string, step: Pick<TalosStep, 'from'> | null): boolean {
   if (step === null) return false;
-  const [own, oldest] = [minorOf(version), minorOf(step.from)];
+  const [own, oldest] = [getMinorVersion(version), getMinorVersion(step.from)];
   return own !== null && oldest !== null && compareMinors(own, oldest) <= 0;
 }

@@ -29,7 +29,7 @@ const pressing = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
 
 const showDetails = 'run `ceph health detail` in the Rook toolbox';
 
-function gravityOf({ code, severity }: Check, { isExternal }: CephCluster): Damage['gravity'] {
+function getCheckSeverity({ code, severity }: Check, { isExternal }: CephCluster): Damage['gravity'] {
   if (unavailable.test(code)) return 'unavailable';
   // No node of this cluster holds a copy of an external Ceph cluster's data.
   if (isExternal) return 'notice';
@@ -37,7 +37,7 @@ function gravityOf({ code, severity }: Check, { isExternal }: CephCluster): Dama
 }
 
 /** Rook passes on only Ceph's summary, e.g. "2 osds down", "1/3 mons down" or "… objects degraded (33.333%), …". */
-function extentOf({ code, message }: Check): number {
+function parseCheckExtent({ code, message }: Check): number {
   const figure = code === 'PG_DEGRADED' ? /([\d.]+)%/ : /\d+/;
   const [whole, part = whole] = figure.exec(message) ?? [];
   return Math.ceil(Number(part ?? 0));
@@ -59,7 +59,7 @@ function reportedDamages(parts: CephParts): readonly Damage[] {
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
     return [degradedData(parts, health, `${title} reports ${health}`)];
   return checks.map((check) => {
-    const [extent, gravity] = [extentOf(check), gravityOf(check, cluster)];
+    const [extent, gravity] = [parseCheckExtent(check), getCheckSeverity(check, cluster)];
     const isPressing = pressing.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
       ...degradedData(parts, check.code, `${title} reports ${check.code}: ${check.message}`),

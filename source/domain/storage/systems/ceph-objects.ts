@@ -1,4 +1,4 @@
-import { momentOf } from '../../age.ts';
+import { parseTimestamp } from '../../age.ts';
 import { type ObjectField, objectNames } from './field.ts';
 
 const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
@@ -23,7 +23,7 @@ function parseCluster(object: ObjectField) {
     managesBudgets: object.at('spec.disruptionManagement.managePodBudgets').flag(true),
     monitors: object.at('spec.mon.count').number(),
     health: status.at('health').oneOf(['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR', ''], ''),
-    checkedAt: momentOf(status.at('lastChecked').text()),
+    checkedAt: parseTimestamp(status.at('lastChecked').text()),
     checks: status
       .at('details')
       .entries()

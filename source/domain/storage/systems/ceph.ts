@@ -5,7 +5,7 @@ import { type CephCluster, type CephPool, cephLists } from './ceph-objects.ts';
 import {
   type CoreObjects,
   isServing,
-  type ObjectsOf,
+  type ParsedObjects,
   podsByNode,
   type StoragePod,
   type StorageSystem,
@@ -40,7 +40,11 @@ function poolHazards({ id }: CephCluster, pools: readonly CephPool[], osds: read
   });
 }
 
-function copiesOf(pools: readonly CephPool[], osds: readonly StoragePod[], isWhole: boolean): readonly DataCopy[] {
+function listDataCopies(
+  pools: readonly CephPool[],
+  osds: readonly StoragePod[],
+  isWhole: boolean,
+): readonly DataCopy[] {
   const isKnown = isWhole && pools.length > 0 && pools.every(({ size, spansHosts }) => size > 0 && spansHosts);
   const counted = isKnown ? Math.min(...pools.map(({ size }) => size)) - 1 : null;
   const elsewhere = pools.some(({ size }) => size === 1) ? 0 : counted;
@@ -53,7 +57,7 @@ function copiesOf(pools: readonly CephPool[], osds: readonly StoragePod[], isWho
   );
 }
 
-function judge(objects: ObjectsOf<typeof cephLists>, core: CoreObjects): Partial<StorageState> {
+function judge(objects: ParsedObjects<typeof cephLists>, core: CoreObjects): Partial<StorageState> {
   const clusters = objects.cephclusters;
   const isOnlyCluster = clusters.length === 1;
   const allPools = [...objects.cephblockpools, ...objects.cephfilesystems, ...objects.cephobjectstores].flat();
@@ -69,7 +73,7 @@ function judge(objects: ObjectsOf<typeof cephLists>, core: CoreObjects): Partial
     return {
       damages,
       hazards: [...monitorHazards(cluster, title, daemons('rook-ceph-mon')), ...poolHazards(cluster, pools, osds)],
-      copies: copiesOf(
+      copies: listDataCopies(
         pools,
         osds,
         damages.every(({ gravity }) => gravity === 'notice'),

@@ -1,5 +1,5 @@
 import { conditionStatus, type ObjectField, objectNames } from './field.ts';
-import type { CoreObjects, ObjectsOf } from './system.ts';
+import type { CoreObjects, ParsedObjects } from './system.ts';
 
 function parseVolume(object: ObjectField) {
   const { name } = objectNames(object);
@@ -112,7 +112,7 @@ export const longhornLists = {
   },
 };
 
-export type LonghornObjects = ObjectsOf<typeof longhornLists>;
+export type LonghornObjects = ParsedObjects<typeof longhornLists>;
 
 type Replica = LonghornObjects['replicas'][number];
 
@@ -134,15 +134,15 @@ function missingPart(
 }
 
 export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
-  const replicasOf = Map.groupBy(objects.replicas, ({ volume }) => volume);
-  const enginesOf = Map.groupBy(objects.engines, ({ volume }) => volume);
+  const replicasByVolume = Map.groupBy(objects.replicas, ({ volume }) => volume);
+  const enginesByVolume = Map.groupBy(objects.engines, ({ volume }) => volume);
   const manual = new Set(objects.volumeattachments.filter((one) => one.isManual).map((one) => one.volume));
   const ready = new Set(nodes.filter((node) => node.ready).map(({ name }) => name));
   const longhornNodes = new Map(objects.nodes.map((node) => [node.name, node]));
   return objects.volumes
     .filter(({ state }) => state !== 'deleting')
     .map((volume) => {
-      const replicas = (replicasOf.get(volume.name) ?? [])
+      const replicas = (replicasByVolume.get(volume.name) ?? [])
         .filter(({ node }) => node !== '')
         .map((replica) => ({ ...replica, missing: missingPart(replica, ready, longhornNodes) }));
       // The replicas of a detached volume are stopped. Longhorn takes a while to notice that a node is gone.
@@ -155,7 +155,7 @@ export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
         replicas,
         goodOn: good.map(({ node }) => node),
         /** Each number is the progress of one rebuild, in percent. */
-        rebuilds: (enginesOf.get(volume.name) ?? []).flatMap(({ rebuilds }) => rebuilds),
+        rebuilds: (enginesByVolume.get(volume.name) ?? []).flatMap(({ rebuilds }) => rebuilds),
         isAttachedManually: manual.has(volume.name),
       };
     });

@@ -44,7 +44,7 @@ function lostCopies({ replicas }: LonghornVolume): Pick<Damage, 'lostOn'> {
   return lost.length === 0 ? {} : { lostOn: lost.map(({ node }) => node) };
 }
 
-function damageOf(volume: LonghornVolume): Damage | null {
+function findVolumeDamage(volume: LonghornVolume): Damage | null {
   const { name, subject, state, robustness, wanted, goodOn, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   if (robustness === 'faulted') {
@@ -65,7 +65,7 @@ function damageOf(volume: LonghornVolume): Damage | null {
 }
 
 /** Replicas on a node that is down are included, because that is the node that users replace. */
-function copiesOf({ subject, replicas, goodOn }: LonghornVolume): readonly DataCopy[] {
+function listDataCopies({ subject, replicas, goodOn }: LonghornVolume): readonly DataCopy[] {
   const nodes = new Set(replicas.filter(({ isUsed }) => isUsed).map(({ node }) => node));
   return [...nodes].map((node) => ({
     node,
@@ -106,7 +106,7 @@ const csiSidecars = ['csi-attacher', 'csi-provisioner'];
 
 function judge(objects: LonghornObjects, core: CoreObjects): Partial<StorageState> {
   const volumes = joinVolumes(objects, core);
-  const idOf = ({ namespace, name }: CoreObjects['budgets'][number]) => `${namespace}/${name}`;
+  const getBudgetId = ({ namespace, name }: CoreObjects['budgets'][number]) => `${namespace}/${name}`;
   const managers = core.budgets.filter(
     ({ selector }) => selector?.matchLabels['longhorn.io/component'] === 'instance-manager',
   );
@@ -122,13 +122,13 @@ function judge(objects: LonghornObjects, core: CoreObjects): Partial<StorageStat
     sharesNodes: objects.settings.some(({ sharesNodes }) => sharesNodes),
     cordoned: new Set(core.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name)),
     targets: open.filter((name) => objects.nodes.length === 0 || storing.has(name)),
-    budgets: new Map(managers.map((budget) => [budget.selector?.matchLabels[nodeLabel] ?? '', idOf(budget)])),
+    budgets: new Map(managers.map((budget) => [budget.selector?.matchLabels[nodeLabel] ?? '', getBudgetId(budget)])),
   };
   return {
-    damages: volumes.flatMap((volume) => damageOf(volume) ?? []),
+    damages: volumes.flatMap((volume) => findVolumeDamage(volume) ?? []),
     hazards: longhornHazards(volumes, rules),
-    copies: volumes.flatMap(copiesOf),
-    liftedBudgets: [...managers, ...sidecars].map(idOf),
+    copies: volumes.flatMap(listDataCopies),
+    liftedBudgets: [...managers, ...sidecars].map(getBudgetId),
     busy: busyWith(volumes, objects),
     absentNodes: objects.nodes.filter(({ isReady }) => !isReady).map(({ name }) => name),
   };

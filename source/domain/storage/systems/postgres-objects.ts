@@ -1,5 +1,5 @@
 import { type ObjectField, objectNames } from './field.ts';
-import { type CoreObjects, isServing, type ObjectsOf } from './system.ts';
+import { type CoreObjects, isServing, type ParsedObjects } from './system.ts';
 
 function parseCluster(object: ObjectField) {
   const annotation = (name: string) => object.at('metadata.annotations').key(`cnpg.io/${name}`).text();
@@ -68,17 +68,17 @@ export const postgresLists = {
   },
 };
 
-export type PostgresObjects = ObjectsOf<typeof postgresLists>;
+export type PostgresObjects = ParsedObjects<typeof postgresLists>;
 
 export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, { pods }: CoreObjects) {
   // Poolers and jobs carry the cluster's label, too.
-  const podsOf = Map.groupBy(
+  const podsByCluster = Map.groupBy(
     pods.filter(({ labels }) => labels['cnpg.io/podRole'] === 'instance' || 'cnpg.io/instanceRole' in labels),
     ({ namespace, labels }) => `${namespace}/${labels['cnpg.io/cluster']}`,
   );
   const volumes = new Map(persistentvolumes.filter((one) => !one.isReleased).map((one) => [one.claim, one]));
   return clusters.map((cluster) => {
-    const own = new Map((podsOf.get(cluster.id) ?? []).map((pod) => [pod.name, pod]));
+    const own = new Map((podsByCluster.get(cluster.id) ?? []).map((pod) => [pod.name, pod]));
     const instances = [...new Set([...cluster.names, ...own.keys()])].map((name) => {
       const pod = own.get(name);
       // An instance's claim has the name of its pod.

@@ -10,7 +10,7 @@ const healthyPhase = 'Cluster in healthy state';
  */
 const restingPhases = ['Waiting for user action', 'Cluster upgrade delayed'];
 
-function damageOf(database: Database): Damage | null {
+function findDatabaseDamage(database: Database): Damage | null {
   const { id, namespace, name, wanted, ready, instances, phase, primary, nextPrimary } = database;
   if (database.isHibernated) return null;
   const damage = (kind: string, gravity: Damage['gravity'], what: string): Damage => ({
@@ -112,7 +112,7 @@ function outage({ id, instances, wanted }: Database, node: string): Hazard | nul
   return { ...about, key: `postgres/last-instance/${id}/${node}`, status: 'blocked', message, remedy };
 }
 
-function hazardsOf(database: Database, cordoned: ReadonlySet<string>): readonly Hazard[] {
+function findDatabaseHazards(database: Database, cordoned: ReadonlySet<string>): readonly Hazard[] {
   if (database.isHibernated) return [];
   const nodes = new Set(database.instances.flatMap(({ node }) => node ?? []));
   return [...nodes].flatMap((node) =>
@@ -120,7 +120,7 @@ function hazardsOf(database: Database, cordoned: ReadonlySet<string>): readonly 
   );
 }
 
-function copiesOf({ id, instances, isHibernated }: Database): readonly DataCopy[] {
+function listDataCopies({ id, instances, isHibernated }: Database): readonly DataCopy[] {
   return [...new Set(instances.flatMap(({ dataOn }) => dataOn ?? []))].map((node) => ({
     node,
     subject: id,
@@ -131,11 +131,11 @@ function copiesOf({ id, instances, isHibernated }: Database): readonly DataCopy[
 function judge(objects: PostgresObjects, core: CoreObjects): Partial<StorageState> {
   const databases = joinDatabases(objects, core);
   const cordoned = new Set(core.nodes.filter((node) => node.cordoned).map(({ name }) => name));
-  const nodeOf = new Map(core.pods.map(({ namespace, name, node }) => [`${namespace}/${name}`, node]));
+  const nodeByPod = new Map(core.pods.map(({ namespace, name, node }) => [`${namespace}/${name}`, node]));
   return {
-    damages: databases.flatMap((database) => damageOf(database) ?? []),
-    hazards: databases.flatMap((database) => hazardsOf(database, cordoned)),
-    copies: databases.flatMap(copiesOf),
+    damages: databases.flatMap((database) => findDatabaseDamage(database) ?? []),
+    hazards: databases.flatMap((database) => findDatabaseHazards(database, cordoned)),
+    copies: databases.flatMap(listDataCopies),
     liftedBudgets: databases.filter(({ guardsPrimary }) => guardsPrimary).map(({ id }) => `${id}-primary`),
     healingBudgets: databases.filter(({ guardsReplicas }) => guardsReplicas).map(({ id }) => id),
     busy: objects.backups
@@ -145,7 +145,7 @@ function judge(objects: PostgresObjects, core: CoreObjects): Partial<StorageStat
         subject: `${namespace}/${cluster}`,
         message: `CloudNativePG is backing up ${namespace}/${cluster}`,
         remedy: null,
-        node: nodeOf.get(`${namespace}/${pod}`) ?? null,
+        node: nodeByPod.get(`${namespace}/${pod}`) ?? null,
       })),
   };
 }

@@ -35,7 +35,7 @@ export interface CoreObjects {
 
 type Lists = Readonly<Record<string, ObjectList<unknown>>>;
 
-export type ObjectsOf<L extends Lists> = { readonly [K in keyof L]: readonly ReturnType<L[K]['parse']>[] };
+export type ParsedObjects<L extends Lists> = { readonly [K in keyof L]: readonly ReturnType<L[K]['parse']>[] };
 
 /** Declares how to read and evaluate a storage system or database operator. */
 export interface StorageSystem<L extends Lists = Lists> {
@@ -54,7 +54,7 @@ export interface StorageSystem<L extends Lists = Lists> {
   /** This label selector matches the pods that the rules need. It is null if they need none. */
   readonly pods: string | null;
   /** Any part of the state that the result omits counts as empty. */
-  judge(objects: ObjectsOf<L>, core: CoreObjects): Partial<StorageState>;
+  judge(objects: ParsedObjects<L>, core: CoreObjects): Partial<StorageState>;
 }
 
 export const emptyStorageState: StorageState = {

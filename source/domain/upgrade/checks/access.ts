@@ -1,12 +1,12 @@
 import { talosctlLine } from '../../command-line.ts';
-import { errorOf, lastValue } from '../../loaded.ts';
+import { getLoadError, lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
-import { namesOf } from '../../preflight/answers.ts';
+import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { programFor, skewOf } from '../../preflight/planned-commands.ts';
+import { getVersionSkew, programFor } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, getUpgradeTargets } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
 const needed = 'os:admin';
@@ -56,9 +56,9 @@ interface Use {
   readonly nodes: readonly NodePlan[];
 }
 
-function usesOf({ survey }: PlanInput, draft: Draft): readonly Use[] {
+function groupNodesByTalosctl({ survey }: PlanInput, draft: Draft): readonly Use[] {
   const uses = new Map<TalosctlProgram, NodePlan[]>();
-  for (const node of targetsOf(draft)) {
+  for (const node of getUpgradeTargets(draft)) {
     const program = programFor(node.from, survey.cluster.programs);
     uses.set(program, [...(uses.get(program) ?? []), node]);
   }
@@ -71,16 +71,16 @@ const configure = 'configure a talosctl for its minor: talosctl.perMinor in conf
 function unknownVersion({ program, nodes }: Use): readonly Finding[] {
   const version = lastValue(program.version);
   if (program.version.status === 'loading' || (version !== null && isVersion(version))) return [];
-  const error = errorOf(program.version);
+  const error = getLoadError(program.version);
   const cause = version === null ? error?.message : `it reports ${version}`;
-  const reason = `the version of ${program.path}, for ${namesOf(nodes)}, is unknown: ${cause}`;
+  const reason = `the version of ${program.path}, for ${formatNodePlanNames(nodes)}, is unknown: ${cause}`;
   return [finding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 
 function tooFar({ program, nodes }: Use): readonly Finding[] {
   const version = lastValue(program.version);
   return nodes
-    .filter(({ from }) => version !== null && skewOf(program, from) === 'too far')
+    .filter(({ from }) => version !== null && getVersionSkew(program, from) === 'too far')
     .map(({ name, from, address }) =>
       finding('blocked', `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`, configure, {
         address,
@@ -91,14 +91,14 @@ function tooFar({ program, nodes }: Use): readonly Finding[] {
 
 /** A talosctl that fits the version before the step may be too old after it, when it watches and verifies the node. */
 function tooFarAfter({ program }: Use, { step }: Draft, before: readonly Finding[]): readonly Finding[] {
-  if (!step || before.length > 0 || skewOf(program, step.to) !== 'too far') return [];
+  if (!step || before.length > 0 || getVersionSkew(program, step.to) !== 'too far') return [];
   const reason = `talosctl ${lastValue(program.version)} is more than one minor away from ${step.to}, which the nodes run after the step`;
   return [finding('warning', reason, 'use a newer talosctl for the next step')];
 }
 
 function passedText(uses: readonly Use[]): string {
   const summaries = uses.map(({ program, nodes }) => {
-    const skews = nodes.map(({ from }) => skewOf(program, from));
+    const skews = nodes.map(({ from }) => getVersionSkew(program, from));
     const skew = skews.every((one) => one === 'same') ? 'the same minor' : 'at most one minor apart';
     return `talosctl ${lastValue(program.version)}: ${skew}`;
   });
@@ -106,7 +106,7 @@ function passedText(uses: readonly Use[]): string {
 }
 
 export const talosctlCheck: CheckRule = (input, draft) => {
-  const uses = usesOf(input, draft);
+  const uses = groupNodesByTalosctl(input, draft);
   const findings = uses.flatMap((use) => {
     const before = [...unknownVersion(use), ...tooFar(use)];
     return [...before, ...tooFarAfter(use, draft, before)];

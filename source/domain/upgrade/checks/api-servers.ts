@@ -1,6 +1,6 @@
 import { clusterEtcdCheck, etcdUnknown } from '../../doctor/etcd.ts';
 import { apiServersPassed, checkApiServers } from '../../preflight/api-servers.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
 export const lastApiServerCheck: CheckRule = (input, draft) => {
   // Without quorum no API server serves, and the checks of etcd already block.
@@ -8,7 +8,7 @@ export const lastApiServerCheck: CheckRule = (input, draft) => {
     input.etcd.memberCount !== 1 &&
     etcdUnknown(input.etcd) === null &&
     clusterEtcdCheck(input.etcd).findings.length === 0;
-  const stopping = targetsOf(draft)
+  const stopping = getUpgradeTargets(draft)
     .filter(({ role }) => role !== 'worker' && isNeeded)
     .map(({ address, name }) => ({ address, name, gone: [] }));
   return conclude(

@@ -1,19 +1,19 @@
 import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
-import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import { nextBootFindings } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type Finding, type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
+import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
+import { type CheckRule, conclude, getDrainMode, getUpgradeTargets } from './check.ts';
 
 const what = 'the boot loader';
 const boardArgument = 'talos.board=';
 
 /** Only the upgrade API of Talos 1.13 and newer drops the extra kernel arguments (T#13967). */
-function outcomeOf(node: NodePlan): string {
+function describeKernelArgsOutcome(node: NodePlan): string {
   if (node.command?.command.includes('--legacy') ?? true) return 'upgraded with --legacy, which keeps them';
-  if (drainModeOf(node) === 'node') return 'this talosctl uses the older upgrade API, which keeps them';
+  if (getDrainMode(node) === 'node') return 'this talosctl uses the older upgrade API, which keeps them';
   return 'the upgrade removes them';
 }
 
@@ -51,7 +51,7 @@ function grubFinding(node: NodePlan, survey: NodeSurvey): readonly Finding[] {
   const isUki = security?.bootedWithUki ?? (security?.secureBoot ? true : null);
   if (extra.length === 0 || isUki === true || isFrom('1.13', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
-  const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${outcomeOf(node)}`;
+  const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
   return [finding('warning', reason, "move them to the image's schematic when you can", { address })];
 }
 
@@ -76,7 +76,7 @@ function boardFinding({ name, address, from, to, image }: NodePlan, survey: Node
 /** From 1.15 on, Talos loads the IPVS modules only if they are configured (Talos 1.15 release notes). */
 function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const configurations = Object.values(survey.nodes).map(({ configuration }) => lastValue(configuration));
-  const isLoaded = lastValue(surveyOf(survey, address).configuration)?.kernelModules?.includes('ip_vs');
+  const isLoaded = lastValue(getNodeSurvey(survey, address).configuration)?.kernelModules?.includes('ip_vs');
   const isAffected = isFrom('1.15', from) === false && isFrom('1.15', to) === true;
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
@@ -90,7 +90,7 @@ function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInpu
  */
 function containerdFindings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
   if (isFrom('1.15', from) !== false || isFrom('1.15', to) !== true) return [];
-  const { oldContainerd = [] } = lastValue(surveyOf(input.survey, address).configuration) ?? {};
+  const { oldContainerd = [] } = lastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
   const record = input.nodes.find((one) => one.address === address);
   const extensions = (record && lastValue(record.facts.extensions)?.list) ?? [];
   const toolkit = extensions.find((one) => one.name.startsWith('nvidia-container-toolkit'));
@@ -107,7 +107,7 @@ function containerdFindings({ name, address, from, to }: NodePlan, input: PlanIn
 }
 
 function nodeFindings(node: NodePlan, input: PlanInput): readonly Finding[] {
-  const read = surveyOf(input.survey, node.address);
+  const read = getNodeSurvey(input.survey, node.address);
   return [
     ...refusedFinding(node, read, input),
     ...grubFinding(node, read),
@@ -134,12 +134,20 @@ const facts = [
 
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
 export const bootLoaderCheck: CheckRule = (input, draft) => {
-  const targets = targetsOf(draft);
+  const targets = getUpgradeTargets(draft);
   const results = facts.map(({ fact, isNeeded }) =>
-    answersOf<unknown>(targets.filter(isNeeded), input, (address) => surveyOf(input.survey, address)[fact]),
+    groupNodeReadResults<unknown>(
+      targets.filter(isNeeded),
+      input,
+      (address) => getNodeSurvey(input.survey, address)[fact],
+    ),
   );
   // A default entry that cannot be read does not produce a finding.
-  const defaults = answersOf(targets, input, (address) => surveyOf(input.survey, address).defaultVersion);
+  const defaults = groupNodeReadResults(
+    targets,
+    input,
+    (address) => getNodeSurvey(input.survey, address).defaultVersion,
+  );
   const reading = targets.filter((node) => [...results, defaults].some((answers) => answers.reading.includes(node)));
   return conclude(
     {

@@ -1,12 +1,12 @@
 import { talosctlLine } from '../../command-line.ts';
 import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
-import { remedyOf } from '../../doctor/finding.ts';
+import { formatRemedyClause } from '../../doctor/finding.ts';
 import { minuteMs } from '../../duration.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, getUpgradeTargets } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
 const perNode = 10 * minuteMs;
@@ -29,14 +29,18 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
     ];
   }
   const controlPlane = draft.nodes.find(({ role }) => role === 'controlplane')?.address ?? 'CONTROL-PLANE';
-  const targets = targetsOf(draft).length;
+  const targets = getUpgradeTargets(draft).length;
   const needed = Math.max(minValidityMs, targets * (perNode + choices.drainTimeout * 1000));
   return talosconfigCheck(input, controlPlane).findings.map((diagnosis) => {
     const isTooSoon = notAfter > now && notAfter < now + needed;
     const reason = isTooSoon
       ? `the client certificate expires on ${formatUtcDateTime(notAfter)}, too soon to upgrade ${counted(targets, 'node')}`
       : diagnosis.text;
-    return finding(isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning', reason, remedyOf(diagnosis));
+    return finding(
+      isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning',
+      reason,
+      formatRemedyClause(diagnosis),
+    );
   });
 }
 

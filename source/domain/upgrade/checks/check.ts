@@ -22,7 +22,7 @@ export const conclude = (result: CheckFindings<CheckId>, input: PlanInput): Chec
 type DrainMode = 'talosctl' | 'node' | 'nobody';
 
 /** The mode follows from the command or, if there is none, from the node's version. */
-export function drainModeOf({ command, from }: NodePlan): DrainMode {
+export function getDrainMode({ command, from }: NodePlan): DrainMode {
   if (command === null) return isFrom('1.13', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';
@@ -30,7 +30,7 @@ export function drainModeOf({ command, from }: NodePlan): DrainMode {
 
 /** Lists the nodes to upgrade with their etcd members. Each is back before the next one goes down. */
 export function listDownNodes({ nodes, etcd }: PlanInput, draft: Draft): readonly (NodePlan & DownNode)[] {
-  return targetsOf(draft).map((node) => {
+  return getUpgradeTargets(draft).map((node) => {
     const { name, role, address } = node;
     const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
     const memberId = record ? memberOn(record, etcd) : null;
@@ -39,6 +39,6 @@ export function listDownNodes({ nodes, etcd }: PlanInput, draft: Draft): readonl
 }
 
 /** Returns the nodes to upgrade in this step, in order. */
-export function targetsOf({ nodes }: Draft): readonly NodePlan[] {
+export function getUpgradeTargets({ nodes }: Draft): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
 }

@@ -1,19 +1,19 @@
 import { kubectlLine } from '../../command-line.ts';
-import { errorOf, lastValue } from '../../loaded.ts';
-import { answersOf, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { getLoadError, lastValue } from '../../loaded.ts';
+import { forAll, groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { heldEvictions, slowPodFindings } from '../../preflight/evictions.ts';
 import { type CheckFindings, finding } from '../../preflight/finding.ts';
 import {
   filterNodesWithFinding,
+  getKubernetesNodeFact,
   kubernetesName,
-  kubernetesOf,
   stuckFindings,
 } from '../../preflight/kubernetes-state.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../../preflight/virtual-machines.ts';
 import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, drainModeOf, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, getDrainMode, getUpgradeTargets } from './check.ts';
 
 const what = 'the cordon';
 
@@ -24,7 +24,7 @@ const what = 'the cordon';
  */
 function targetFinding(node: NodePlan, input: PlanInput): Finding {
   const { name, address, command } = node;
-  const mode = drainModeOf(node);
+  const mode = getDrainMode(node);
   const again = kubectlLine('cordon', kubernetesName(input, node));
   if (mode === 'node') {
     const reason = `${name} is cordoned; Talos removes only its own cordons, so this one stays`;
@@ -50,7 +50,7 @@ function leftFinding(node: NodePlan, input: PlanInput): Finding {
 
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
 export const cordonsCheck: CheckRule = (input, { nodes }) => {
-  const { reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
+  const { reading, unread } = groupNodeReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
   const cordoned = filterNodesWithFinding(nodes, 'cordon', input);
   const targets = cordoned.filter(({ part }) => part === 'upgrade');
   const others = cordoned.filter(({ part }) => part !== 'upgrade');
@@ -82,7 +82,7 @@ const base = { id: 'drain', title: 'Drain' } as const;
 
 /** talosctl cannot drain without the Kubernetes API. A node that drains itself does not depend on our access. */
 function unreachable(targets: readonly NodePlan[], cause: string): readonly Finding[] {
-  const isKilled = (node: NodePlan) => drainModeOf(node) !== 'node';
+  const isKilled = (node: NodePlan) => getDrainMode(node) !== 'node';
   const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
   return [
     ...forAll(targets.filter(isKilled), (names) =>
@@ -115,7 +115,7 @@ function blockedFindings(
   report: KubernetesReport,
   { choices }: PlanInput,
 ): readonly Finding[] {
-  const isByTalosctl = drainModeOf(node) === 'talosctl';
+  const isByTalosctl = getDrainMode(node) === 'talosctl';
   const end = isByTalosctl
     ? `; the drain would time out after ${choices.drainTimeout} s, with the new Talos installed but not booted`
     : '';
@@ -131,7 +131,7 @@ function blockedFindings(
 
 /** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */
 function isUnregistered(input: PlanInput, { address }: NodePlan): boolean {
-  const loaded = kubernetesOf(input, address);
+  const loaded = getKubernetesNodeFact(input, address);
   return loaded.status === 'ok' && loaded.value === null;
 }
 
@@ -142,11 +142,11 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
     const reason = `could not check the pods of ${node.name}: Kubernetes does not list this node`;
     return [finding('warning', reason, `check its name: ${kubectlLine('get', 'nodes')}`, { address: node.address })];
   }
-  if (drainModeOf(node) !== 'nobody') {
+  if (getDrainMode(node) !== 'nobody') {
     const { name, address } = node;
     return [
       ...blockedFindings(node, kubernetes, report, input),
-      ...virtualMachineFindings(report, { address, kubernetes }, drainModeOf(node) === 'talosctl'),
+      ...virtualMachineFindings(report, { address, kubernetes }, getDrainMode(node) === 'talosctl'),
       ...stuckFindings(report, { name, address, kubernetes }),
     ];
   }
@@ -163,22 +163,22 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
 }
 
 function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id' | 'title'> {
-  const targets = targetsOf(draft);
+  const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
   if (input.nodes.length === 1) {
-    const isByItself = targets.some((node) => drainModeOf(node) === 'node');
+    const isByItself = targets.some((node) => getDrainMode(node) === 'node');
     return { passed: isByItself ? ownDrain : 'only one node, so pods have nowhere to move', findings: [] };
   }
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
   const cause =
-    errorOf(kubernetes)?.message ?? (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
+    getLoadError(kubernetes)?.message ?? (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
   if (cause !== null) return { passed: '', findings: unreachable(targets, cause) };
   if (!report) return { passed: '', findings: [], reading: 'pods and disruption budgets' };
   const pods = targets.reduce((sum, node) => sum + (report.evictable[kubernetesName(input, node)] ?? 0), 0);
   const drained = targets
-    .filter((node) => drainModeOf(node) !== 'nobody')
-    .map((node) => ({ kubernetes: kubernetesName(input, node), drainsItself: drainModeOf(node) === 'node' }));
+    .filter((node) => getDrainMode(node) !== 'nobody')
+    .map((node) => ({ kubernetes: kubernetesName(input, node), drainsItself: getDrainMode(node) === 'node' }));
   return {
     passed: pods === 0 ? 'no pods to evict' : `nothing blocks it: ${counted(pods, 'pod')} to evict, one node at a time`,
     findings: [

@@ -1,24 +1,24 @@
 import { isAddress } from '../../address.ts';
-import { answersOf, namesOf, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { formatNodePlanNames, groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
 import { endpointFor } from '../../preflight/endpoint.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
-import { type Finding, surveyOf } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
 /** Only the user can know where a tunnel ends. */
 function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
   const tunnelled = targets.filter(({ address }) => endpointFor(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];
-  const reason = `${namesOf(tunnelled)}: the endpoint is a tunnel`;
+  const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel`;
   return [finding('warning', reason, 'make sure that it does not end at the node itself')];
 }
 
 /** Checks that each node has an endpoint that stays up while the node is down. */
 export const endpointCheck: CheckRule = (input, draft) => {
-  const targets = targetsOf(draft);
+  const targets = getUpgradeTargets(draft);
   const shared = checkEndpoints(input, targets, upgradePolicy);
   return conclude(
     {
@@ -56,9 +56,13 @@ function hostFinding(host: string, targets: readonly NodePlan[], input: PlanInpu
 
 /** Checks that kubectl keeps working during the upgrade. */
 export const clusterEndpointCheck: CheckRule = (input, draft) => {
-  const { reading, unread } = answersOf(draft.nodes, input, (address) => surveyOf(input.survey, address).configuration);
+  const { reading, unread } = groupNodeReadResults(
+    draft.nodes,
+    input,
+    (address) => getNodeSurvey(input.survey, address).configuration,
+  );
   const known = listClusterEndpoints(input, draft.nodes);
-  const targets = targetsOf(draft);
+  const targets = getUpgradeTargets(draft);
   const isUnread = known.length === 0 && reading.length === 0 && targets.length > 0;
   // The whole cluster has one endpoint, so one node that reports it is enough.
   const missing = unread.length > 0 ? unreadFindings(what, unread) : [notWritten];

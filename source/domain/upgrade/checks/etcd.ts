@@ -1,11 +1,11 @@
-import { namesOf } from '../../preflight/answers.ts';
+import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { releaseOf } from '../../releases.ts';
-import { type CheckRule, conclude, type Draft, listDownNodes, targetsOf } from './check.ts';
+import { findRelease } from '../../releases.ts';
+import { type CheckRule, conclude, type Draft, getUpgradeTargets, listDownNodes } from './check.ts';
 
 export const etcdCheck: CheckRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
@@ -26,7 +26,7 @@ const hasEtcd = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker'
 function stayingBehind(after: string, { releases }: PlanInput, { nodes }: Draft): readonly NodePlan[] {
   return nodes.filter(({ part, from, ...node }) => {
     if (!hasEtcd(node) || (part !== 'left out' && part !== 'not known')) return false;
-    return from === null || etcdOf(releases, from) !== after;
+    return from === null || getBundledEtcdVersion(releases, from) !== after;
   });
 }
 
@@ -35,13 +35,13 @@ function warnEtcdRollbackLimit(
   input: PlanInput,
   draft: Draft,
 ): readonly Finding[] {
-  const last = targetsOf(draft).findLast(hasEtcd);
+  const last = getUpgradeTargets(draft).findLast(hasEtcd);
   if (!last) return [];
   const change = `etcd goes from ${from} to ${to}`;
   const staying = stayingBehind(to, input, draft);
   const about = { address: last.address };
   if (staying.length > 0) {
-    const reason = `${change}: you can go back only while ${namesOf(staying)} runs the old version`;
+    const reason = `${change}: you can go back only while ${formatNodePlanNames(staying)} runs the old version`;
     return [finding('warning', reason, 'keep the etcd snapshot', about)];
   }
   const reason = `${change}: you cannot go back after the last control plane, ${last.name}`;
@@ -51,19 +51,19 @@ function warnEtcdRollbackLimit(
 function versionFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const { step } = draft;
   const { releases } = input;
-  if (!step || !targetsOf(draft).some(hasEtcd)) return [];
+  if (!step || !getUpgradeTargets(draft).some(hasEtcd)) return [];
   if (step.etcd) return warnEtcdRollbackLimit(step.etcd, input, draft);
-  if (etcdOf(releases, step.from) && etcdOf(releases, step.to)) return [];
+  if (getBundledEtcdVersion(releases, step.from) && getBundledEtcdVersion(releases, step.to)) return [];
   const reason = `could not check: unknown which etcd comes with ${step.from} and ${step.to}`;
   return [finding('warning', reason, 'check the release notes')];
 }
 
-const etcdOf = (releases: PlanInput['releases'], version: string): string | null =>
-  releaseOf(releases, version)?.etcd ?? null;
+const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string): string | null =>
+  findRelease(releases, version)?.etcd ?? null;
 
 export const etcdVersionCheck: CheckRule = (input, draft) => {
   const { step } = draft;
-  const etcd = step && etcdOf(input.releases, step.to);
+  const etcd = step && getBundledEtcdVersion(input.releases, step.to);
   return conclude(
     {
       id: 'etcd-version',

@@ -1,14 +1,14 @@
 import { lastValue } from '../../loaded.ts';
-import { answersOf, readingText } from '../../preflight/answers.ts';
+import { groupNodeReadResults, readingText } from '../../preflight/answers.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type Finding, type MachineConfiguration, surveyOf } from '../../preflight/survey.ts';
+import { type Finding, getNodeSurvey, type MachineConfiguration } from '../../preflight/survey.ts';
 import { editedExtensions, editsText, extensionName, extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
 import { extensionNeeds, neededByStorage } from '../extension-needs.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
-const editsOf = ({ image }: NodePlan) => image?.edits ?? [];
+const getImageEdits = ({ image }: NodePlan) => image?.edits ?? [];
 
 /** `configuration` is null if it could not be read. */
 function needFindings(
@@ -44,7 +44,7 @@ function needFindings(
 
 /** Reports an extension that would lack its driver, because the extension is new or the driver is removed. */
 function partnerFindings(node: NodePlan): readonly Finding[] {
-  const edits = editsOf(node);
+  const edits = getImageEdits(node);
   const after = extensionsAfterEdits(node.image?.extensions ?? [], edits).map(extensionName);
   const edited = [...editedExtensions(edits, true), ...editedExtensions(edits, false)];
   return after.flatMap((extension) => {
@@ -57,7 +57,7 @@ function partnerFindings(node: NodePlan): readonly Finding[] {
 }
 
 const removedOfStorage = (node: NodePlan): readonly string[] =>
-  editedExtensions(editsOf(node), false).filter((name) => neededByStorage.has(name));
+  editedExtensions(getImageEdits(node), false).filter((name) => neededByStorage.has(name));
 
 function storageFindings(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const report = lastValue(survey.cluster.kubernetes);
@@ -77,10 +77,10 @@ function storageFindings(node: NodePlan, { survey }: PlanInput): readonly Findin
 
 /** GRUB takes its kernel arguments from the machine configuration, unless grubUseUKICmdline is set. */
 function argumentFindings(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
-  const { security, configuration } = surveyOf(survey, node.address);
+  const { security, configuration } = getNodeSurvey(survey, node.address);
   const { bootedWithUki, secureBoot } = lastValue(security) ?? {};
   const usesImage = bootedWithUki || secureBoot || lastValue(configuration)?.grubUsesImageArguments;
-  if (usesImage || !editsOf(node).some(({ kind }) => kind === 'argument')) return [];
+  if (usesImage || !getImageEdits(node).some(({ kind }) => kind === 'argument')) return [];
   const reason = `${node.name} would ignore the kernel arguments of its image, unless it boots with systemd-boot`;
   const fix = 'first set grubUseUKICmdline: true (Talos 1.12 and newer), or use extraKernelArgs instead';
   return [overridable('arguments', reason, fix, node)];
@@ -88,20 +88,20 @@ function argumentFindings(node: NodePlan, { survey }: PlanInput): readonly Findi
 
 /** Checks that each node has what its new extensions need, and that the cluster needs none of the removed ones. */
 export const extensionsCheck: CheckRule = (input, draft) => {
-  const targets = targetsOf(draft).filter((node) => editsOf(node).length > 0);
-  const configurationOf = (address: string) => surveyOf(input.survey, address).configuration;
+  const targets = getUpgradeTargets(draft).filter((node) => getImageEdits(node).length > 0);
+  const getConfiguration = (address: string) => getNodeSurvey(input.survey, address).configuration;
   const removing = targets.filter((node) => removedOfStorage(node).length > 0);
-  const storage = answersOf(removing, input, () => input.survey.cluster.kubernetes);
+  const storage = groupNodeReadResults(removing, input, () => input.survey.cluster.kubernetes);
   // A node has edits only after the read of its configuration has succeeded or failed.
   const findings = targets.flatMap((node) => [
-    ...editedExtensions(editsOf(node), true).flatMap((extension) =>
-      needFindings(node, extension, lastValue(configurationOf(node.address))),
+    ...editedExtensions(getImageEdits(node), true).flatMap((extension) =>
+      needFindings(node, extension, lastValue(getConfiguration(node.address))),
     ),
     ...partnerFindings(node),
     ...(storage.reading.includes(node) ? [] : storageFindings(node, input)),
     ...argumentFindings(node, input),
   ]);
-  const changes = new Set(targets.flatMap(editsOf).map((edit) => editsText([edit])));
+  const changes = new Set(targets.flatMap(getImageEdits).map((edit) => editsText([edit])));
   return conclude(
     {
       id: 'extensions',

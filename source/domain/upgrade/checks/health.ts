@@ -1,5 +1,5 @@
 import { talosctlSteps } from '../../health/talosctl-steps.ts';
-import { errorOf, lastValue } from '../../loaded.ts';
+import { getLoadError, lastValue } from '../../loaded.ts';
 import { finding } from '../../preflight/finding.ts';
 import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
 import { type CheckRule, conclude } from './check.ts';
@@ -11,7 +11,7 @@ export const healthCheck: CheckRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = lastValue(health);
   const errorMessage =
-    errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
+    getLoadError(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
   const cordoned = new Set(filterNodesWithFinding(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? talosctlSteps(

@@ -1,18 +1,25 @@
 import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
-import { type Answers, answersOf, forAll, namesOf, readingText, unreadFindings } from '../../preflight/answers.ts';
+import {
+  type Answers,
+  forAll,
+  formatNodePlanNames,
+  groupNodeReadResults,
+  readingText,
+  unreadFindings,
+} from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type Finding, type Pull, surveyOf } from '../../preflight/survey.ts';
-import { allOf, counted } from '../../words.ts';
+import { type Finding, getNodeSurvey, type Pull } from '../../preflight/survey.ts';
+import { counted, formatAllCount } from '../../words.ts';
 import { pendingImageFact, staleImageFacts } from '../running-image.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
 const what = 'the data that determines the image';
 
 const short = (schematic: string | null): string => schematic?.slice(0, 12) ?? 'none';
 
-function changesOf(choice: ImageChoice): readonly string[] {
+function describeImageChanges(choice: ImageChoice): readonly string[] {
   const { schematicBefore, schematicAfter, extensions, extensionsAfter } = choice;
   const changes: string[] = [];
   if (schematicBefore !== schematicAfter && !choice.edits) {
@@ -27,7 +34,7 @@ function changesOf(choice: ImageChoice): readonly string[] {
 
 /** Checks whether the image comes from a different registry than the configured install image. */
 function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInput): boolean {
-  const configuration = lastValue(surveyOf(survey, address).configuration);
+  const configuration = lastValue(getNodeSurvey(survey, address).configuration);
   if (configuration === null) return true;
   const [before, after] = [configuration.installImage, choice?.image].map((text) =>
     text ? parseImage(text)?.registry : undefined,
@@ -36,9 +43,9 @@ function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInp
 }
 
 /** Lists the changes to the image, and notes about them. The result is empty if nothing changes. */
-function noticeOf(node: NodePlan, input: PlanInput): readonly string[] {
+function listImageNotices(node: NodePlan, input: PlanInput): readonly string[] {
   if (!node.image?.image) return [];
-  const changes = changesOf(node.image);
+  const changes = describeImageChanges(node.image);
   const isWorthIt = changes.length > 0 || node.image.how === 'given' || isRegistryNew(node, input);
   return isWorthIt ? [...changes, ...node.image.notes] : [];
 }
@@ -55,7 +62,7 @@ function refusalFindings({ name, address, image: choice }: NodePlan): readonly F
 
 /** Identical notices about several nodes are merged into one finding. */
 function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
-  const notices = nodes.map((node) => ({ node, words: noticeOf(node, input) }));
+  const notices = nodes.map((node) => ({ node, words: listImageNotices(node, input) }));
   const distinct = [...new Set(notices.flatMap(({ words: texts }) => texts))];
   return distinct.flatMap((text) =>
     forAll(
@@ -69,7 +76,7 @@ function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly 
 function staleFindings({ name, address }: NodePlan, input: PlanInput): readonly Finding[] {
   const node = input.nodes.find((candidate) => candidate.address === address);
   if (!node) return [];
-  return staleImageFacts(node, surveyOf(input.survey, address)).map(({ name: fact, reason }) =>
+  return staleImageFacts(node, getNodeSurvey(input.survey, address)).map(({ name: fact, reason }) =>
     finding('warning', `could not check again: ${fact} of ${name}: ${reason}`, null, { address }),
   );
 }
@@ -78,15 +85,15 @@ const settled: Loaded<null> = { status: 'ok', value: null, at: 0 };
 
 /** Groups the nodes by whether the data behind their image is read, still being read, or unreadable. */
 function imageAnswers(targets: readonly NodePlan[], input: PlanInput): Answers<null> {
-  return answersOf(targets, input, (address) => {
+  return groupNodeReadResults(targets, input, (address) => {
     const node = input.nodes.find((candidate) => candidate.address === address);
-    return node && pendingImageFact(node, surveyOf(input.survey, address)) === null ? settled : loading;
+    return node && pendingImageFact(node, getNodeSurvey(input.survey, address)) === null ? settled : loading;
   });
 }
 
 /** Checks that every node has an image that keeps its extensions and settings. */
 export const imagesCheck: CheckRule = (input, draft) => {
-  const targets = targetsOf(draft).filter(({ image }) => image !== null);
+  const targets = getUpgradeTargets(draft).filter(({ image }) => image !== null);
   const { told: reported, reading, unread } = imageAnswers(targets, input);
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
@@ -112,14 +119,14 @@ export const imagesCheck: CheckRule = (input, draft) => {
 };
 
 /** Returns null if no pull of the planned image was requested. */
-function pullOf({ address, image }: NodePlan, { survey }: PlanInput): Pull | null {
+function getPullState({ address, image }: NodePlan, { survey }: PlanInput): Pull | null {
   const entry = survey.pulls[address];
   return entry && entry.image === image?.image ? entry.pull : null;
 }
 
 function failedFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   return nodes.flatMap((node) => {
-    const pull = pullOf(node, input);
+    const pull = getPullState(node, input);
     if (pull?.state !== 'failed') return [];
     const reason = `${node.name} cannot pull the image: ${pull.message}`;
     const remedy = 'check the version, the schematic and the connection to the registry; then pull it again';
@@ -128,23 +135,23 @@ function failedFindings(nodes: readonly NodePlan[], input: PlanInput): readonly 
 }
 
 function reading(pulling: readonly NodePlan[], pending: readonly NodePlan[]): string | null {
-  if (pulling.length > 0) return `the image: pulling it on ${namesOf(pulling)}`;
+  if (pulling.length > 0) return `the image: pulling it on ${formatNodePlanNames(pulling)}`;
   return readingText('the images', pending);
 }
 
 /** Checks that the image exists, and that every node has pulled it before the first one goes down. */
 export const imagePulledCheck: CheckRule = (input, draft) => {
-  const upgraded = targetsOf(draft);
+  const upgraded = getUpgradeTargets(draft);
   const targets = upgraded.filter(({ image }) => image?.image);
   const imageless = upgraded.filter(({ image }) => image?.image === null);
-  const states = new Map(targets.map((node) => [node, pullOf(node, input)?.state ?? null]));
+  const states = new Map(targets.map((node) => [node, getPullState(node, input)?.state ?? null]));
   const unasked = targets.filter((node) => states.get(node) === null);
-  const listed = (address: string): Loaded<readonly string[]> => surveyOf(input.survey, address).systemImages;
-  const answers = answersOf(unasked, input, listed);
+  const listed = (address: string): Loaded<readonly string[]> => getNodeSurvey(input.survey, address).systemImages;
+  const answers = groupNodeReadResults(unasked, input, listed);
   const missing = answers.told
     .filter(({ node, value }) => !value.includes(node.image?.image ?? ''))
     .map(({ node }) => node);
-  const all = targets.length === 1 ? 'this node' : allOf(targets.length, 'node');
+  const all = targets.length === 1 ? 'this node' : formatAllCount(targets.length, 'node');
   const notes = forAll(missing, (names) =>
     finding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
   );

@@ -1,19 +1,19 @@
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../command-line.ts';
-import { remedyOf } from '../../doctor/finding.ts';
+import { formatRemedyClause } from '../../doctor/finding.ts';
 import { formerNames } from '../../doctor/kubernetes.ts';
 import { lastValue } from '../../loaded.ts';
-import { compareMinors, minorOf } from '../../minors.ts';
-import { kubernetesVersionOf } from '../../node-facts.ts';
-import { answersOf, factsAt, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { compareMinors, getMinorVersion } from '../../minors.ts';
+import { getKubernetesVersion } from '../../node-facts.ts';
+import { factsAt, forAll, groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { stuckAt } from '../../preflight/availability.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
-import { filterNodesWithFinding, kubernetesName, kubernetesOf } from '../../preflight/kubernetes-state.ts';
+import { filterNodesWithFinding, getKubernetesNodeFact, kubernetesName } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
-import { type Finding, surveyOf } from '../../preflight/survey.ts';
-import { type MinorRange, releaseOf } from '../../releases.ts';
+import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import { findRelease, type MinorRange } from '../../releases.ts';
 import { defaultChanges, pinImages } from '../../upgrade-k8s/talos-default.ts';
 import { listed as listedNames } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, getUpgradeTargets } from './check.ts';
 
 const what = 'the Kubernetes state';
 
@@ -49,7 +49,7 @@ function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonl
   const left = nodes.flatMap(({ name, address }) =>
     [...former.values()]
       .filter(({ node }) => node === address)
-      .map((found) => finding('warning', `${name} ${found.text}`, remedyOf(found), { address })),
+      .map((found) => finding('warning', `${name} ${found.text}`, formatRemedyClause(found), { address })),
   );
   const strangers = listed.filter(({ name }) => !known.has(name) && !former.has(name));
   if (strangers.length === 0) return left;
@@ -63,7 +63,11 @@ function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonl
 
 /** Checks that every node is Ready in Kubernetes. */
 export const kubernetesCheck: CheckRule = (input, { nodes }) => {
-  const { told: reported, reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
+  const {
+    told: reported,
+    reading,
+    unread,
+  } = groupNodeReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
   const absent = reported.filter(({ value }) => value === null).map(({ node }) => node);
   return conclude(
     {
@@ -89,7 +93,7 @@ function kubernetesFirst({ from, to, why }: KubernetesStep): Finding {
 }
 
 function isWithin(version: string, { oldest, newest }: MinorRange): boolean {
-  const minor = minorOf(version);
+  const minor = getMinorVersion(version);
   return minor !== null && compareMinors(minor, oldest) >= 0 && compareMinors(minor, newest) <= 0;
 }
 
@@ -100,8 +104,8 @@ const rangeText = ({ oldest, newest }: MinorRange): string => `Kubernetes ${olde
  * only warns, because it makes nothing worse and may lead to a Talos that supports the version.
  */
 function outOfRange(input: PlanInput, { from, to }: TalosStep, range: MinorRange): readonly Finding[] {
-  const isSameMinor = minorOf(from) === minorOf(to);
-  const versions = [...new Set(input.nodes.map(kubernetesVersionOf).filter((version) => version !== null))];
+  const isSameMinor = getMinorVersion(from) === getMinorVersion(to);
+  const versions = [...new Set(input.nodes.map(getKubernetesVersion).filter((version) => version !== null))];
   return versions
     .filter((version) => !isWithin(version, range))
     .map((version) =>
@@ -114,8 +118,12 @@ function outOfRange(input: PlanInput, { from, to }: TalosStep, range: MinorRange
 }
 
 function unknownKubernetes(input: PlanInput, { nodes }: Draft): readonly Finding[] {
-  const factsOf = factsAt(input);
-  const { told: reported, reading } = answersOf(nodes, input, (address) => factsOf(address).kubernetesVersion);
+  const getFacts = factsAt(input);
+  const { told: reported, reading } = groupNodeReadResults(
+    nodes,
+    input,
+    (address) => getFacts(address).kubernetesVersion,
+  );
   const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return forAll(unknown, (names) =>
@@ -127,7 +135,7 @@ function findingsFor(input: PlanInput, draft: Draft): readonly Finding[] {
   const [first] = draft.path.steps;
   if (first?.kind === 'kubernetes') return [kubernetesFirst(first)];
   if (!draft.step) return [];
-  const range = releaseOf(input.releases, draft.step.to)?.kubernetesRange ?? null;
+  const range = findRelease(input.releases, draft.step.to)?.kubernetesRange ?? null;
   if (range) return [...outOfRange(input, draft.step, range), ...unknownKubernetes(input, draft)];
   const reason = `could not check: unknown which Kubernetes versions Talos ${draft.step.to} works with`;
   return [finding('warning', reason, 'check its release notes'), ...unknownKubernetes(input, draft)];
@@ -158,16 +166,16 @@ function defaultFindings(input: PlanInput, nodes: readonly NodePlan[], to: strin
 }
 
 function passedText(input: PlanInput, { step }: Draft): string {
-  const range = step && releaseOf(input.releases, step.to)?.kubernetesRange;
+  const range = step && findRelease(input.releases, step.to)?.kubernetesRange;
   return range ? `Talos ${step.to} works with ${rangeText(range)}` : '';
 }
 
 export const kubernetesRangeCheck: CheckRule = (input, draft) => {
-  const factsOf = factsAt(input);
-  const { reading } = answersOf(draft.nodes, input, (address) => factsOf(address).kubernetesVersion);
+  const getFacts = factsAt(input);
+  const { reading } = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
   const { step } = draft;
-  const changing = step ? targetsOf(draft).filter(({ from }) => from !== step.to) : [];
-  const images = answersOf(changing, input, (address) => surveyOf(input.survey, address).configuration);
+  const changing = step ? getUpgradeTargets(draft).filter(({ from }) => from !== step.to) : [];
+  const images = groupNodeReadResults(changing, input, (address) => getNodeSurvey(input.survey, address).configuration);
   return conclude(
     {
       id: 'kubernetes-range',

@@ -1,21 +1,21 @@
-import { errorOf } from '../../loaded.ts';
+import { getLoadError } from '../../loaded.ts';
 import { type NodeRecord, nodeName } from '../../node.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
-import { surveyOf } from '../../preflight/survey.ts';
-import { allOf } from '../../words.ts';
+import { getNodeSurvey } from '../../preflight/survey.ts';
+import { formatAllCount } from '../../words.ts';
 import { pendingImageFact } from '../running-image.ts';
 import { type CheckRule, conclude } from './check.ts';
 
 /** A node that already runs the target version may still run a different image. */
-function imageOf(input: PlanInput, node: NodeRecord): NodeOutcome {
+function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
   const { address, facts } = node;
   if (input.choices.target.image === null) return null;
-  const survey = surveyOf(input.survey, address);
+  const survey = getNodeSurvey(input.survey, address);
   if (pendingImageFact(node, survey) !== null) return 'reading';
-  const error = errorOf(facts.extensions) ?? errorOf(survey.security);
+  const error = getLoadError(facts.extensions) ?? getLoadError(survey.security);
   const question = `unknown whether ${nodeName(node)} already runs the image`;
   if (error) {
     const remedy = 'exclude the node, or find out why it does not report it';
@@ -30,7 +30,7 @@ export const nodesCheck: CheckRule = (input, draft) => {
   const { nodes, trouble } = input;
   const id = 'nodes';
   const title = 'Nodes';
-  const passed = nodes.length === 1 ? 'the only node responds' : `${allOf(nodes.length, 'node')} respond`;
+  const passed = nodes.length === 1 ? 'the only node responds' : `${formatAllCount(nodes.length, 'node')} respond`;
   if (trouble !== null) {
     return conclude({ id, title, passed, findings: [finding('blocked', trouble.message, trouble.hint)] }, input);
   }
@@ -41,7 +41,7 @@ export const nodesCheck: CheckRule = (input, draft) => {
   const parts = new Map(draft.nodes.map(({ address, part }) => [address, part]));
   const checked = nodes.map((record) => ({ record, part: parts.get(record.address) ?? 'not known' }));
   const result = checkNodes(input, checked, upgradePolicy, ({ record, part }) =>
-    part === 'not known' ? imageOf(input, record) : null,
+    part === 'not known' ? checkImageKnown(input, record) : null,
   );
   return conclude({ id, title, passed, ...result }, input);
 };

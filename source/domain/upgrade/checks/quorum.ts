@@ -1,27 +1,27 @@
 import { talosctlLine } from '../../command-line.ts';
-import { leaderAddressOf } from '../../node-facts.ts';
+import { findLeaderAddress } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, drainModeOf, listDownNodes, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, getDrainMode, getUpgradeTargets, listDownNodes } from './check.ts';
 
 /**
  * talosctl 1.13 and newer drains only on request. An older Talos always drains itself, even if no node can take its
  * pods.
  */
 function onlyMemberRemedy(node: NodePlan): string {
-  const drain = drainModeOf(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
+  const drain = getDrainMode(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
 }
 
 /** etcd accepts no writes during an election, so the leader is upgraded last and changes only once. */
 function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
-  const controlPlanes = targetsOf(draft).filter(({ role }) => role === 'controlplane');
+  const controlPlanes = getUpgradeTargets(draft).filter(({ role }) => role === 'controlplane');
   if (controlPlanes.length < 2 || !input.etcd.members) return [];
-  const leaderAddress = leaderAddressOf(input.nodes, input.etcd);
+  const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
   if (leaderAddress === null) {
     return [finding('warning', 'the etcd leader is unknown, so it may be upgraded before the others', null)];
   }
@@ -36,7 +36,8 @@ function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
 }
 
 function passedText({ etcd }: PlanInput, draft: Draft): string {
-  if (targetsOf(draft).every(({ role }) => role === 'worker')) return 'no control plane to upgrade, so quorum is safe';
+  if (getUpgradeTargets(draft).every(({ role }) => role === 'worker'))
+    return 'no control plane to upgrade, so quorum is safe';
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner).length;
   return `quorum is kept: ${(etcd.healthyVoters ?? voters) - 1} of ${counted(voters, 'member')} stay up while a control plane is down`;
 }
@@ -52,7 +53,7 @@ export const quorumCheck: CheckRule = (input, draft) => {
       passed: passedText(input, draft),
       findings: reading === null ? [...findings, ...leaderFindings(input, draft)] : [],
       reading,
-      isNeeded: targetsOf(draft).length > 0,
+      isNeeded: getUpgradeTargets(draft).length > 0,
     },
     input,
   );

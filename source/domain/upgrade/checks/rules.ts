@@ -1,5 +1,5 @@
-import { compareMinors, minorDistance, minorOf } from '../../minors.ts';
-import { answersOf, factsAt, readingText } from '../../preflight/answers.ts';
+import { compareMinors, getMinorVersion, minorDistance } from '../../minors.ts';
+import { factsAt, groupNodeReadResults, readingText } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
@@ -22,10 +22,10 @@ import { storageCheck } from './storage.ts';
 
 /** Talos is only tested between adjacent minors, so excluded nodes must not fall further behind. */
 function leftBehind({ step, nodes }: Draft): readonly Finding[] {
-  const minor = step && minorOf(step.to);
+  const minor = step && getMinorVersion(step.to);
   if (!minor) return [];
   return nodes.flatMap(({ part, from, name, address }) => {
-    const own = from === null ? null : minorOf(from);
+    const own = from === null ? null : getMinorVersion(from);
     if (part !== 'left out' || own === null || compareMinors(own, minor) >= 0) return [];
     if (minorDistance(own, minor) <= 1) return [];
     const reason = `${name} is excluded and would lag by more than one minor: ${from} next to ${step.to}`;
@@ -43,9 +43,9 @@ function passedText({ path }: Draft): string {
 }
 
 const pathCheck: CheckRule = (input, draft) => {
-  const factsOf = factsAt(input);
+  const getFacts = factsAt(input);
   const going = draft.nodes.filter(({ part }) => part !== 'left out');
-  const { reading } = answersOf(going, input, (address) => factsOf(address).version);
+  const { reading } = groupNodeReadResults(going, input, (address) => getFacts(address).version);
   // While some versions are still being read, the path may still change.
   const findings = reading.length > 0 ? [] : [...draft.path.problems, ...leftBehind(draft)];
   const passed = passedText(draft);

@@ -1,20 +1,20 @@
-import { fullnessOf } from '../../file-systems.ts';
+import { getFullness } from '../../file-systems.ts';
 import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
-import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import {
   type BootVolume,
   type EphemeralRoom,
   type Finding,
+  getNodeSurvey,
   type OwnVolume,
   type Room,
-  surveyOf,
 } from '../../preflight/survey.ts';
 import { extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;
@@ -38,7 +38,7 @@ function sizeText(bytes: number): string {
 
 /** This uses the same threshold as the doctor. */
 const isFilling = ({ availableBytes: free, totalBytes: total }: Room): boolean =>
-  fullnessOf({ device: '', usedPercent: total === 0 ? 100 : 100 * (1 - free / total) }) !== null;
+  getFullness({ device: '', usedPercent: total === 0 ? 100 : 100 * (1 - free / total) }) !== null;
 
 /** Images, including the installer, are stored on the CRI volume if it exists. */
 const whenFull: Readonly<Record<OwnVolume | 'EPHEMERAL', string>> = {
@@ -83,15 +83,15 @@ function ephemeralFinding(node: NodePlan, room: EphemeralRoom | null): readonly 
 }
 
 /** GRUB uses BOOT, and a UKI uses EFI. If the boot loader is unknown, a BOOT volume implies GRUB. */
-function bootVolumeOf(volumes: readonly BootVolume[], isUki: boolean | null): BootVolume | null {
+function findBootVolume(volumes: readonly BootVolume[], isUki: boolean | null): BootVolume | null {
   const isEfi = isUki ?? !volumes.some(({ label }) => label === 'BOOT');
   return volumes.find(({ label }) => label === (isEfi ? 'EFI' : 'BOOT')) ?? null;
 }
 
 function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: PlanInput): readonly Finding[] {
   const { name, address } = node;
-  const isUki = lastValue(surveyOf(input.survey, address).security)?.bootedWithUki ?? null;
-  const volume = bootVolumeOf(volumes, isUki);
+  const isUki = lastValue(getNodeSurvey(input.survey, address).security)?.bootedWithUki ?? null;
+  const volume = findBootVolume(volumes, isUki);
   if (!volume) {
     const reason = `could not check the boot volume of ${name}: it reports none`;
     return [finding('warning', reason, null, { address })];
@@ -107,9 +107,9 @@ function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: Plan
 
 /** Checks that the image fits on EPHEMERAL. The boot volume is not mounted, so Talos reports only its size. */
 export const spaceCheck: CheckRule = (input, draft) => {
-  const targets = targetsOf(draft);
-  const room = answersOf(targets, input, (address) => surveyOf(input.survey, address).ephemeral);
-  const boot = answersOf(targets, input, (address) => surveyOf(input.survey, address).bootVolumes);
+  const targets = getUpgradeTargets(draft);
+  const room = groupNodeReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
+  const boot = groupNodeReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
   const isUntold = ({ node, value }: (typeof boot.told)[number]) =>
     value.length === 0 && isFrom('1.8', node.from) === false;
   const untold = boot.told.filter(isUntold).map(({ node }) => ({ node, reason: talosTooOldText }));

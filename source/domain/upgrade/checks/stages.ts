@@ -1,27 +1,31 @@
 import { timeSince } from '../../age.ts';
-import { installerOf, parseImage } from '../../image-reference.ts';
+import { parseImage, parseInstallerName } from '../../image-reference.ts';
 import { lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
-import { bootedAt, freshBoot, isTransitionalStage, stuckOf } from '../../on-the-way.ts';
-import { answersOf, factsAt, notSilent, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { bootedAt, explainStuckBoot, freshBoot, isTransitionalStage } from '../../on-the-way.ts';
+import { factsAt, groupNodeReadResults, notSilent, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { finding } from '../../preflight/finding.ts';
 import { pendingFindings } from '../../preflight/pending.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { problemFindings } from '../../preflight/problems.ts';
-import { type Finding, surveyOf } from '../../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { upgraderFindings } from '../../preflight/upgraders.ts';
 import { compareVersions } from '../../versions.ts';
-import { type CheckRule, conclude, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
 
 export const stagesCheck: CheckRule = (input, draft) => {
-  const factsOf = factsAt(input);
-  const stages = answersOf(draft.nodes, input, (address) => factsOf(address).machineStatus);
-  const services = answersOf(draft.nodes, input, (address) => factsOf(address).services);
-  const targets = notSilent(targetsOf(draft), input);
-  const configurations = answersOf(targets, input, (address) => surveyOf(input.survey, address).configuration);
+  const getFacts = factsAt(input);
+  const stages = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
+  const services = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).services);
+  const targets = notSilent(getUpgradeTargets(draft), input);
+  const configurations = groupNodeReadResults(
+    targets,
+    input,
+    (address) => getNodeSurvey(input.survey, address).configuration,
+  );
   const records = draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []);
   const findings = [
     ...records.flatMap((node) => checkStage(node, input.now, upgradePolicy)),
@@ -63,11 +67,11 @@ function bootFinding(record: NodeRecord, name: string, now: number): readonly Fi
 /** A newer installer image that is not part of this plan suggests that somebody else is upgrading the node. */
 function imageFinding(node: NodePlan, input: PlanInput): readonly Finding[] {
   const { name, address, from, image } = node;
-  const images = lastValue(surveyOf(input.survey, address).systemImages) ?? [];
+  const images = lastValue(getNodeSurvey(input.survey, address).systemImages) ?? [];
   const foreign = images.filter((text) => {
     const reference = parseImage(text);
     const isOurs = text === image?.image || text === input.survey.pulls[address]?.image;
-    if (!reference || installerOf(reference) === null || isOurs) return false;
+    if (!reference || parseInstallerName(reference) === null || isOurs) return false;
     const { tag } = reference;
     return tag !== null && isVersion(tag) && from !== null && compareVersions(tag, from) > 0;
   });
@@ -82,14 +86,14 @@ function imageFinding(node: NodePlan, input: PlanInput): readonly Finding[] {
 }
 
 export const otherUpgradeCheck: CheckRule = (input, draft) => {
-  const factsOf = factsAt(input);
-  const statuses = answersOf(draft.nodes, input, (address) => factsOf(address).machineStatus);
+  const getFacts = factsAt(input);
+  const statuses = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
   const speaking = new Set(notSilent(draft.nodes, input));
   const findings = statuses.told.flatMap(({ node, value }) => {
     if (!speaking.has(node)) return [];
     const record = input.nodes.find(({ address }) => address === node.address);
     // The `stages` check explains why the node is stuck.
-    if (!record || stuckOf(record, input.now) !== null) return [];
+    if (!record || explainStuckBoot(record, input.now) !== null) return [];
     const stage = stageFinding(node, value.stage);
     // A machine that is changing its stage also booted recently, so report only one of the two.
     return stage.length > 0 ? stage : bootFinding(record, node.name, input.now);

@@ -1,13 +1,13 @@
 import { kubernetesName } from '../../preflight/kubernetes-state.ts';
 import { outageFindings, storagePassed } from '../../preflight/storage.ts';
-import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
+import { type CheckRule, conclude, getDrainMode, getUpgradeTargets } from './check.ts';
 
 /** Checks that the data stays available while each node is down. */
 export const storageCheck: CheckRule = (input, draft) => {
-  const outages = targetsOf(draft).map((node) => ({
+  const outages = getUpgradeTargets(draft).map((node) => ({
     address: node.address,
     kubernetes: kubernetesName(input, node),
-    isDrained: drainModeOf(node) !== 'nobody',
+    isDrained: getDrainMode(node) !== 'nobody',
   }));
   const findings = outageFindings(input, outages, false);
   return conclude(

@@ -141,7 +141,7 @@ export function createConfigurationChecks(
         found: {
           before,
           command,
-          does: doesOf(changes),
+          does: describeEffects(changes),
           meanwhile: [],
           warnings: worse.map((one) => `since the trial began: ${one}`),
         },
@@ -189,7 +189,7 @@ function typesFor(
 }
 
 /** `changes` is null if the states could not be compared. */
-function doesOf(changes: readonly string[] | null): readonly string[] {
+function describeEffects(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
   return changes.length === 0 ? ['Talos reports no resulting change.'] : [effectsHeadingText, ...changes];
 }

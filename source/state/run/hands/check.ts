@@ -1,6 +1,6 @@
 import { lastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
-import { type Survey, surveyOf } from '../../../domain/preflight/survey.ts';
+import { getNodeSurvey, type Survey } from '../../../domain/preflight/survey.ts';
 import { isListNeeded } from '../../../domain/run/etcd.ts';
 import { actions } from '../../../domain/run/kinds.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
@@ -24,11 +24,11 @@ function isImageWanted({ surveyStore }: HandlerOptions, { address, image }: RunN
   const survey = surveyStore.getState();
   const entry = survey.pulls[address];
   if (entry?.image === image && entry.pull.state !== 'pulled') return true;
-  const images = lastValue(surveyOf(survey, address).systemImages);
+  const images = lastValue(getNodeSurvey(survey, address).systemImages);
   return images !== null && image !== null && !images.includes(image);
 }
 
-async function bootIdOf(
+async function readBootId(
   { feed, client }: HandlerOptions,
   { address }: RunNode,
   signal: AbortSignal,
@@ -78,7 +78,7 @@ async function readFor(
   }
   if (action === 'rollback') {
     // The configuration is needed to check that the previous Talos version supports all of it.
-    const isRead = (survey: Survey): boolean => surveyOf(survey, node.address).configuration.status !== 'loading';
+    const isRead = (survey: Survey): boolean => getNodeSurvey(survey, node.address).configuration.status !== 'loading';
     return awaitKubernetes(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
@@ -108,7 +108,7 @@ export async function check(
   const known = selectNodes(options.cluster.getState().nodes);
   const [state, node] = [runNow(given, known), nodeNow(planned, known)];
   const [boot] = await Promise.all([
-    bootIdOf(options, node, signal),
+    readBootId(options, node, signal),
     actions[action].takesDown ? readDefaultVersion(options, node, signal) : null,
   ]);
   const input = inputNow(options, state.plan.choices);

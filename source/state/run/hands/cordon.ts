@@ -56,7 +56,7 @@ async function change(
   options.note({ ...entry, outcome: 'begun' });
   const failure = await options
     .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiMs })
-    .then(() => null, appErrorOf);
+    .then(() => null, requireAppError);
   try {
     options.note({ ...entry, outcome: failure?.message ?? 'done' });
   } catch {
@@ -65,7 +65,7 @@ async function change(
   if (failure !== null) throw failure;
 }
 
-function appErrorOf(error: unknown): AppError {
+function requireAppError(error: unknown): AppError {
   if (error instanceof AppError) return error;
   throw error;
 }
@@ -89,7 +89,7 @@ export async function setCordon(
     await change(options, name, node, cordoned, signal);
     return null;
   } catch (error) {
-    return failed(appErrorOf(error).message);
+    return failed(requireAppError(error).message);
   }
 }
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { lastValue } from '../../../domain/loaded.ts';
-import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
+import { getKubernetesVersion } from '../../../domain/node-facts.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { storageIn } from '../../../domain/run/storage-wait.ts';
@@ -140,7 +140,7 @@ export function createEffectHandlers(
         ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
         ...{ signal, now: options.now },
       });
-      return manifestsLeft(older, nodes().map(kubernetesVersionOf));
+      return manifestsLeft(older, nodes().map(getKubernetesVersion));
     },
     watchCluster: (current, ...rest) => watchCluster(options, () => now(current()), ...rest),
   };

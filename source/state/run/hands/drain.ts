@@ -2,9 +2,9 @@ import { durationText } from '../../../domain/duration.ts';
 import { lastValue } from '../../../domain/loaded.ts';
 import { drainWaits, releasedPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
-import { isDrainedNow, turnOf } from '../../../domain/run/turn.ts';
+import { getCurrentStep, isDrainedNow } from '../../../domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../domain/run/types.ts';
-import { someOf } from '../../../domain/words.ts';
+import { formatShortList } from '../../../domain/words.ts';
 import { explainError } from '../../../text/file-words.ts';
 import { emptyNode } from '../../actions/node-objects.ts';
 import { actionLimits } from '../../actions/options.ts';
@@ -54,7 +54,7 @@ async function waitFor(
   while (!signal.aborted) {
     const left = await leftNow().catch((error: unknown) => [explainError(error)]);
     if (left.length === 0 || signal.aborted) return;
-    const names = someOf(left, maxListedNames);
+    const names = formatShortList(left, maxListedNames);
     if (options.now() >= until) {
       return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${names}`);
     }
@@ -98,7 +98,7 @@ export async function drain(
   progress: DrainProgress,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const isDrainedFirst = turnOf(state)?.own.before?.isDrainedFirst === true;
+  const isDrainedFirst = getCurrentStep(state)?.own.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !isDrainedNow(state)) return null;
   const job = { ...progress, options, node, name: nameInKubernetes(options, node) ?? node.name, signal };
   const isByTalos = state.step !== null && isDrainedByTalos(state.step);

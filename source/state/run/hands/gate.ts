@@ -22,7 +22,7 @@ function formatLastOutputLine(output: string): string {
 }
 
 /** Returns null if the gate command passed. */
-function reasonOf(end: GateEnd): string | null {
+function describeGateFailure(end: GateEnd): string | null {
   switch (end.kind) {
     case 'aborted':
       return notWanted;
@@ -61,7 +61,7 @@ async function tryUntilPassed(
   for (let number = 1; number <= tries && !signal.aborted; number += 1) {
     report(`gate command: try ${number} of ${tries}${last === '' ? '' : `: ${last}`}`);
     const end = await options.runGate(command, { environment, signal, timeoutMs: timeLimitMs });
-    const reason = reasonOf(end);
+    const reason = describeGateFailure(end);
     if (reason === null) return null;
     last = reason;
     // Waiting does not help if the program is missing.

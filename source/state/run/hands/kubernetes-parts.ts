@@ -1,7 +1,7 @@
 import { talosctlLine } from '../../../domain/command-line.ts';
 import { isDown } from '../../../domain/health.ts';
 import { lastValue, loading } from '../../../domain/loaded.ts';
-import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
+import { getKubernetesVersion } from '../../../domain/node-facts.ts';
 import type { RunNode } from '../../../domain/run/types.ts';
 import { imageIn, type KubernetesUpgrade, withoutVariant, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
@@ -18,7 +18,7 @@ function findKubeletBlockers(
   { part, to }: KubernetesUpgrade,
 ): readonly string[] {
   const record = cluster.getState().nodes.byId[address];
-  const running = record && kubernetesVersionOf(record);
+  const running = record && getKubernetesVersion(record);
   // Going back to an older kubelet patch is allowed, because that is how a bad one is repaired.
   if (part === 'kubelet' && running && compareVersions(withoutVariant(running), to) > 0) return [];
   const services = lastValue(record?.facts.services ?? loading);

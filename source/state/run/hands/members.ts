@@ -1,5 +1,5 @@
-import { hostOf } from '../../../domain/address.ts';
-import { type EtcdMember, memberIdOf, summarizeEtcd } from '../../../domain/etcd.ts';
+import { toCanonicalHost } from '../../../domain/address.ts';
+import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domain/etcd.ts';
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, type NodeRecord, roleOfNode } from '../../../domain/node.ts';
 import { findQuorumBlocker, isListNeeded } from '../../../domain/run/etcd.ts';
@@ -37,14 +37,14 @@ const otherEndpoints = 2;
 /** The member's own address comes first, so that one dead endpoint does not make other members look dead. */
 function endpointsTo(address: string, all: readonly string[], inUse: string | null): readonly string[] {
   const worth = (endpoint: string): number => {
-    if (hostOf(endpoint) === hostOf(address)) return 0;
+    if (toCanonicalHost(endpoint) === toCanonicalHost(address)) return 0;
     return endpoint === inUse ? 1 : 2;
   };
   return [...all].sort((a, b) => worth(a) - worth(b));
 }
 
 /** Returns null if the member reports no status. */
-async function statusOf(
+async function readMemberStatus(
   { client, cluster }: HandlerOptions,
   address: string,
   signal: AbortSignal,
@@ -81,7 +81,7 @@ export async function checkQuorumWithoutNode(
     address === null || address === node.address ? [] : [address],
   );
   const answers = await Promise.all(
-    others.map(async (address) => [address, await statusOf(options, address, signal)] as const),
+    others.map(async (address) => [address, await readMemberStatus(options, address, signal)] as const),
   );
   const statuses = new Map(answers.flatMap(([address, status]) => (status ? [[address, status]] : [])));
   feed.note('etcdStatus', statuses);
@@ -112,9 +112,9 @@ function applyEtcdReadings(
   return selectNodes(applyReading(updated, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
 }
 
-function conditionOf(nodes: readonly NodeRecord[], address: string, list: readonly EtcdMember[]): Member {
+function getMemberCondition(nodes: readonly NodeRecord[], address: string, list: readonly EtcdMember[]): Member {
   const record = nodes.find((node) => node.address === address);
-  const id = record ? memberIdOf(record, list) : null;
+  const id = record ? findEtcdMemberId(record, list) : null;
   if (!list.some((member) => member.id === id)) return 'gone';
   const summary = summarizeEtcd(nodes, { status: 'ok', value: list, at: 0 });
   const member = summary.members?.find((one) => one.id === id);
@@ -144,7 +144,7 @@ export async function checkMemberRemoved(
   if (source === undefined) return 'not known';
   const list = (await client.readEtcdMembers(source, via)).values.get(source);
   const record = cluster.getState().nodes.byId[address];
-  const id = before?.memberId ?? (record ? memberIdOf(record, list ?? null) : null);
+  const id = before?.memberId ?? (record ? findEtcdMemberId(record, list ?? null) : null);
   if (list === undefined || id === null) return 'not known';
   return list.some((member) => member.id === id) ? 'behind' : 'gone';
 }
@@ -167,5 +167,9 @@ export async function observeEtcdMember(options: HandlerOptions, record: NodeRec
   feed.note('etcdMemberId', memberId.values);
   const list = listed.values.get(source) ?? null;
   if (list === null) return 'not known';
-  return conditionOf(applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }), address, list);
+  return getMemberCondition(
+    applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }),
+    address,
+    list,
+  );
 }

@@ -1,8 +1,8 @@
-import { hostOf } from '../../../domain/address.ts';
+import { toCanonicalHost } from '../../../domain/address.ts';
 import { type FactName, type FactValues, type MachineStatus, roleOfNode } from '../../../domain/node.ts';
 import { endpointFor } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
-import { hasRebooted, observationOf } from '../../../domain/run/health.ts';
+import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
 import type { Before, Observation, RunNode, RunState, RunTask } from '../../../domain/run/types.ts';
@@ -48,10 +48,10 @@ async function readStatusViaAnyEndpoint(
 }
 
 const getProxyEndpoint = ({ address }: RunNode, { endpoint }: Via): Pick<Observation, 'through'> =>
-  hostOf(endpoint) === hostOf(address) ? {} : { through: endpoint };
+  toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 
 /** The digests are read only if the step applies a configuration. */
-const configurationOf = async (
+const readConfigDigests = async (
   { configurations }: HandlerOptions,
   before: Before | null,
   address: string,
@@ -90,7 +90,7 @@ export async function observe(
   const before = nodes[at]?.before ?? null;
   const record = cluster.getState().nodes.byId[address];
   const isMember = (node.role ?? (record ? roleOfNode(record) : null)) !== 'worker';
-  const silent = observationOf({ member: isMember ? 'not known' : null });
+  const silent = buildObservation({ member: isMember ? 'not known' : null });
   const first = await readStatusViaAnyEndpoint(options, node, inputNow(options, plan.choices), signal);
   const error = first?.reading.errors.get(address);
   if (first === null) return silent;
@@ -100,7 +100,7 @@ export async function observe(
     const isAwayForGood = staysAway(taskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
     if (!isMember || !isAwayForGood) return { ...silent, ...getProxyEndpoint(node, via) };
-    return observationOf({ member: await checkMemberRemoved(options, node, before, via) });
+    return buildObservation({ member: await checkMemberRemoved(options, node, before, via) });
   }
   const note = <K extends FactName>(fact: K, { values }: Reading<FactValues[K]>): FactValues[K] | undefined => {
     feed.note(fact, values);
@@ -115,10 +115,10 @@ export async function observe(
     read('kubernetes'),
     read('extensions'),
     isMember ? observeEtcdMember(options, record ?? null, via) : null,
-    configurationOf(options, before, address, signal),
+    readConfigDigests(options, before, address, signal),
   ]);
   const machineStatus = note('machineStatus', first.reading);
-  const observation = observationOf({
+  const observation = buildObservation({
     machineStatus,
     version,
     bootId,

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { RunSnapshot } from '../../../domain/run/types.ts';
 import { readSnapshotName } from '../../../domain/snapshot-names.ts';
 import { type DatedSnapshot, outdated } from '../../../domain/snapshot-order.ts';
-import { revisionOf } from '../../etcd-database.ts';
+import { readSnapshotRevision } from '../../etcd-database.ts';
 
 /** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */
 const kept = 3;
@@ -20,7 +20,7 @@ export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<
 /** Returns null if the file is gone or has changed, or if its time or revision is unknown. */
 async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
   const name = readSnapshotName(path.basename(snapshot.path));
-  const revision = name && (await isStillThere(snapshot)) ? await revisionOf(snapshot.path) : null;
+  const revision = name && (await isStillThere(snapshot)) ? await readSnapshotRevision(snapshot.path) : null;
   return name && revision !== null ? { file: snapshot.path, at: name.at, revision } : null;
 }
 

@@ -2,7 +2,7 @@ import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Observation, RunNode, RunState } from '../../../domain/run/types.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import { type KubernetesUpgrade, unmetConditions } from '../../../domain/upgrade-k8s/images.ts';
-import { isAhead, isPodOf } from '../../../domain/upgrade-k8s/pods.ts';
+import { isAhead, isPodOfPart } from '../../../domain/upgrade-k8s/pods.ts';
 import {
   type ApiServerState,
   partOfPod,
@@ -66,17 +66,17 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, watched: Watched)
   const { options, planes, node, before, seen: observation, signal } = watched;
   const { address, role } = node;
   const [pods, kubelet] = await Promise.all([
-    role === 'worker' ? [] : planes.podsOf(address, signal),
+    role === 'worker' ? [] : planes.readPods(address, signal),
     options.feed.ask(address, (one, via) => options.client.readFact('kubernetesVersion', [one], via)),
   ]);
   // When going back to an older patch, a broken API server is repaired last.
   const isRepairedLater =
     upgrade.part !== 'kube-apiserver' &&
     !before?.wasServing &&
-    pods?.some((pod) => isPodOf(pod, 'kube-apiserver') && isAhead(pod, upgrade.to));
+    pods?.some((pod) => isPodOfPart(pod, 'kube-apiserver') && isAhead(pod, upgrade.to));
   return {
     pods: (pods ?? []).filter((pod) => partOfPod(pod) && !isAhead(pod, upgrade.to)),
-    server: role === 'worker' || isRepairedLater ? null : await planes.serverOf(address, pods, signal),
+    server: role === 'worker' || isRepairedLater ? null : await planes.readServer(address, pods, signal),
     lacks: [
       ...unmetConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
       ...(observation.servicesDown === null ? ['its services cannot be read'] : []),
@@ -96,13 +96,13 @@ async function observeChangedPods(
   if (upgrade?.part) return observeImageUpgrade(upgrade, watched);
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
-  const all = await planes.podsOf(node.address, signal);
+  const all = await planes.readPods(node.address, signal);
   const pods = all?.filter((pod) => changed.includes(partOfPod(pod) ? 'control plane' : 'own'));
-  const server = changed.includes('control plane') ? await planes.serverOf(node.address, all, signal) : null;
+  const server = changed.includes('control plane') ? await planes.readServer(node.address, all, signal) : null;
   return { pods: pods ?? [], server, lacks: unreadyPods(pods) };
 }
 
-const problemsOf = ({ lacks, server }: PodObservation): readonly string[] =>
+const listPodProblems = ({ lacks, server }: PodObservation): readonly string[] =>
   server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
 
 async function findCauses(memory: StepMemory, { pods }: PodObservation, watched: Watched): Promise<void> {
@@ -126,7 +126,7 @@ async function lacksOfTrial(
   observed: PodObservation,
   watched: Watched,
 ): Promise<Pick<Observation, 'lacks' | 'causes'>> {
-  const [problems, now] = [problemsOf(observed), watched.options.now()];
+  const [problems, now] = [listPodProblems(observed), watched.options.now()];
   const isWell = problems.length === 0;
   // The time counts from talosctl's exit, because the old pods are still running before that.
   memory.steady = isWell && step?.end ? steadyAfter(memory.steady, observed.pods, now) : null;
@@ -141,7 +141,7 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): 
   const befores = new Map<string, NodeBefore>();
   let last: StepMemory | null = null;
 
-  function memoryOf({ step }: RunState): StepMemory {
+  function getMemory({ step }: RunState): StepMemory {
     if (!last || last.ticket !== step?.ticket) {
       last = { ticket: step?.ticket, steady: null, causes: new Map(), causesAt: 0 };
     }
@@ -150,14 +150,14 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): 
 
   return {
     async noteBefore({ address }, server, signal) {
-      const pods = (await planes.podsOf(address, signal)) ?? [];
+      const pods = (await planes.readPods(address, signal)) ?? [];
       const containers = await containersBefore(options, address, pods, signal);
       befores.set(address, { containers, wasServing: server !== undefined && server.kind !== 'down' });
       // The state is cleared because tickets start again with each run.
       last = null;
     },
     async complete(state, node, observation, signal) {
-      const memory = memoryOf(state);
+      const memory = getMemory(state);
       const watched = { options, planes, node, before: befores.get(node.address), seen: observation, signal };
       const observed = observation.answers ? await observeChangedPods(state, watched) : null;
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
@@ -170,7 +170,7 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): 
       return {
         ...observation,
         ...(observed.server?.kind === 'serving' && { servesKubernetes: true }),
-        ...(isTrial ? await lacksOfTrial(state, memory, observed, watched) : { lacks: problemsOf(observed) }),
+        ...(isTrial ? await lacksOfTrial(state, memory, observed, watched) : { lacks: listPodProblems(observed) }),
       };
     },
   };

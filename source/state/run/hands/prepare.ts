@@ -14,13 +14,13 @@ import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
 /** Returns the state of the node's image pull, or null if another image has been requested since. */
-function pullOf({ pulls }: Survey, { address, image }: RunNode): Pull | null {
+function getImagePull({ pulls }: Survey, { address, image }: RunNode): Pull | null {
   const entry = pulls[address];
   return entry?.image === image ? entry.pull : null;
 }
 
-function problemOf(survey: Survey, node: RunNode): string | null {
-  const pull = pullOf(survey, node);
+function describePullFailure(survey: Survey, node: RunNode): string | null {
+  const pull = getImagePull(survey, node);
   if (pull?.state === 'pulled') return null;
   const reason = pull?.state === 'failed' ? pull.message : 'the pull did not finish';
   return `${node.name} cannot pull ${node.image}: ${reason}`;
@@ -37,7 +37,7 @@ export async function pullImages(
 ): Promise<readonly string[]> {
   const { isAgain, notify, signal } = how;
   const reportProgress = (state: Survey): void => {
-    const done = nodes.filter((node) => pullOf(state, node)?.state === 'pulled').length;
+    const done = nodes.filter((node) => getImagePull(state, node)?.state === 'pulled').length;
     notify(`image pulled on ${done} of ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`);
   };
   survey.start();
@@ -47,10 +47,10 @@ export async function pullImages(
   const isOver = (state: Survey): boolean => {
     if (state.pulls !== reportedPulls) reportProgress(state);
     reportedPulls = state.pulls;
-    return nodes.every((node) => pullOf(state, node)?.state !== 'pulling');
+    return nodes.every((node) => getImagePull(state, node)?.state !== 'pulling');
   };
   await whenIs(surveyStore, isOver, signal);
-  return nodes.flatMap((node) => problemOf(surveyStore.getState(), node) ?? []);
+  return nodes.flatMap((node) => describePullFailure(surveyStore.getState(), node) ?? []);
 }
 
 type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };

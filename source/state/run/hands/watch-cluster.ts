@@ -1,4 +1,4 @@
-import { type ClusterObservation, disturbancesOf, observeCluster } from '../../../domain/run/disturbances.ts';
+import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/disturbances.ts';
 import { mayBreakQuorum } from '../../../domain/run/etcd.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
@@ -30,7 +30,7 @@ function nextBaseline(
   atAddress: string | null,
 ): ClusterObservation {
   const disturbs = (before: ClusterObservation, after: ClusterObservation): boolean =>
-    disturbancesOf({ ...nothing, ...before }, { ...nothing, ...after }, atAddress).length > 0;
+    listDisturbances({ ...nothing, ...before }, { ...nothing, ...after }, atAddress).length > 0;
   const nodes = Object.entries(now.nodes).map(([address, node]) => {
     const before = baseline.nodes[address];
     const isDisturbed =
@@ -139,7 +139,7 @@ export function watchCluster(
     isPaused = state.phase === 'paused';
     lastAtWork = atWork;
     baseline = asMeant(baseline, state);
-    const reasons = disturbancesOf(baseline, now, atWork);
+    const reasons = listDisturbances(baseline, now, atWork);
     baseline = nextBaseline(baseline, now, atWork);
     const fresh = reasons.filter((reason) => !reported.has(reason));
     reported = new Set(reasons);

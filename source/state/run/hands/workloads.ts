@@ -1,14 +1,14 @@
 import { isContainer } from '../../../domain/node.ts';
 import { judgeFaults, noteFaults } from '../../../domain/run/faults.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
-import { taskAt, turnOf } from '../../../domain/run/turn.ts';
+import { getCurrentStep, taskAt } from '../../../domain/run/turn.ts';
 import type { NotedWorkloads, Observation, PendingConfirmation, RunNode, RunState } from '../../../domain/run/types.ts';
 import {
+  buildWorkloadReading,
+  findWorkloadRegressions,
   judgeWorkloads,
   newWorkloadTimer,
   noteWorkloads,
-  regressionsOf,
-  workloadReadingOf,
   workloadStartMs,
 } from '../../../domain/run/workloads.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
@@ -56,12 +56,12 @@ export function createWorkloadWatch(
     const { address, role } = node;
     const kubernetesName = nameInKubernetes(options, node);
     const [staticPods, pods] = await Promise.all([
-      planes.podsOf(address, signal),
+      planes.readPods(address, signal),
       readPods(kubernetesName, noted, signal),
     ]);
-    const server = role === 'worker' ? null : await planes.serverOf(address, staticPods, signal);
+    const server = role === 'worker' ? null : await planes.readServer(address, staticPods, signal);
     const record = cluster.getState().nodes.byId[address];
-    return workloadReadingOf({ record, kubernetesName, pods, staticPods, server });
+    return buildWorkloadReading({ record, kubernetesName, pods, staticPods, server });
   }
 
   async function regressionsAt({ plan, nodes }: RunState, index: number, signal: AbortSignal) {
@@ -74,7 +74,7 @@ export function createWorkloadWatch(
     // Other checks report a node that does not respond.
     if (!values.has(address)) return [];
     feed.note('services', values);
-    return regressionsOf(noted, await read(node, noted, signal), taskAt(plan, index).kind === 'apply')
+    return findWorkloadRegressions(noted, await read(node, noted, signal), taskAt(plan, index).kind === 'apply')
       .filter(({ isUnknown }) => !isUnknown)
       .map(({ text }) => `${name}: ${text}`);
   }
@@ -94,7 +94,7 @@ export function createWorkloadWatch(
 
   return {
     async note(run, node, found, signal) {
-      const { starts = 0, before } = turnOf(run)?.own ?? {};
+      const { starts = 0, before } = getCurrentStep(run)?.own ?? {};
       const earlier = starts > 0 ? before?.workloads : undefined;
       const [reading, diagnosed] = await Promise.all([
         read(node, undefined, signal),
@@ -115,7 +115,7 @@ export function createWorkloadWatch(
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
     },
     async complete(run, node, observation, signal) {
-      const { task, own } = turnOf(run) ?? {};
+      const { task, own } = getCurrentStep(run) ?? {};
       const noted = own?.before?.workloads;
       if (!own?.before || !noted) return observation;
       const step = `${run.step?.ticket} ${observation.bootId}`;

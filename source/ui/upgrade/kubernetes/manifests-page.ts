@@ -10,11 +10,11 @@ import { confirmField } from '../../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../../pages/page.ts';
 import { openSession } from '../../recovery/commands.ts';
 import { exactCommandLines } from '../../text/commands.ts';
-import { blank, hanging, type Line, lineOf, span, statusGlyphs } from '../../text/lines.ts';
+import { blank, hanging, type Line, span, statusGlyphs, toLine } from '../../text/lines.ts';
 import { resultLines } from '../../text/summary.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
-const progressOf = (screen: Screen) => screen.sources.manifests.getState();
+const getProgress = (screen: Screen) => screen.sources.manifests.getState();
 
 const headlines: Readonly<Record<ManifestsEnd, string>> = {
   updated: 'The manifests are updated.',
@@ -46,7 +46,7 @@ function answerHintLines(
 
 /** Shows the open question, the work in progress or the result. */
 function statusLines(screen: Screen, columns: number): readonly Line[] {
-  const { question, work, end } = progressOf(screen);
+  const { question, work, end } = getProgress(screen);
   if (question) return answerHintLines(question, pageView(screen, 'manifests').field !== null, columns);
   if (work) {
     const took = durationText(Math.max(0, screen.now() - work.since));
@@ -59,13 +59,13 @@ function statusLines(screen: Screen, columns: number): readonly Line[] {
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const { lines, question, end } = progressOf(screen);
+  const { lines, question, end } = getProgress(screen);
   const outputLines = lines
     .filter((line) => end === null || line !== headlines[end])
     .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
   const details = [...(question ? questionLines(question, columns) : []), ...outputLines];
   const head = [
-    lineOf(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
+    toLine(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
     blank,
     ...statusLines(screen, columns),
   ];
@@ -91,10 +91,10 @@ export const manifestsPage: PageDefinition = {
     span(` ▸${wizardPages.length + 1} manifests`, 'accent'),
   ],
   content,
-  isTicking: (screen) => progressOf(screen).work !== null,
+  isTicking: (screen) => getProgress(screen).work !== null,
   field: confirmField('manifests', {
     ask(screen) {
-      const { word = null, purpose = '' } = progressOf(screen).question ?? {};
+      const { word = null, purpose = '' } = getProgress(screen).question ?? {};
       return word === null ? null : { word, purpose };
     },
     confirmed: (screen) => answerQuestion(screen, true),
@@ -117,7 +117,7 @@ function openManifests(screen: Screen): void {
 
 /** An update that is in progress can always be viewed. */
 function findManifestsBlocker(screen: Screen): string | null {
-  if (progressOf(screen).work !== null) return null;
+  if (getProgress(screen).work !== null) return null;
   const task = openSession(screen)?.request.task;
   if (task) return `the ${recoveryNouns[task]} is in progress`;
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
@@ -141,7 +141,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'continue',
     description: 'show the changes, or open the confirmation field',
     ...planned((screen) => {
-      const { question } = progressOf(screen);
+      const { question } = getProgress(screen);
       if (question === null) return 'nothing to confirm';
       const open = () =>
         question.word === null ? answerQuestion(screen, true) : openPageField(screen, 'manifests', 'confirm');
@@ -155,7 +155,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'no',
     description: 'keep the objects, or leave the manifests as they are',
     yields: true,
-    ...planned((screen) => (progressOf(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline')),
+    ...planned((screen) => (getProgress(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline')),
   },
   {
     name: 'refresh',
@@ -165,7 +165,7 @@ export const manifestsBindings: readonly Binding[] = [
     description: 'check the manifests again',
     yields: true,
     ...planned((screen) =>
-      progressOf(screen).work || progressOf(screen).question
+      getProgress(screen).work || getProgress(screen).question
         ? 'the update has not ended'
         : (findManifestsBlocker(screen) ?? (() => openManifests(screen))),
     ),

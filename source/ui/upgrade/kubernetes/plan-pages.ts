@@ -14,19 +14,19 @@ import { choiceDetails, choiceLines } from '../../pages/choice-rows.ts';
 import { pageView } from '../../pages/commands.ts';
 import type { PageContent } from '../../pages/page.ts';
 import { findingLines, summarizeNodeFindings } from '../../pages/plan-lines.ts';
-import { optionsOf, type PowerOption } from '../../power/options.ts';
+import { listPowerOptions, type PowerOption } from '../../power/options.ts';
 import { findingsAbout } from '../../power/plan.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../../text/columns.ts';
 import type { StepText } from '../../text/commands.ts';
-import { type Line, labelled, span, statusGlyphs, textOf } from '../../text/lines.ts';
+import { type Line, labelled, lineToText, span, statusGlyphs } from '../../text/lines.ts';
 import { chosenKubernetes, type KubernetesNow } from './chosen.ts';
 import { nodeVersions } from './targets.ts';
 
-const stepsOf = (screen: Screen, { plan }: KubernetesNow) =>
+const getPlannedSteps = (screen: Screen, { plan }: KubernetesNow) =>
   kubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
 const optionsIn = ({ request, abilities, plan }: KubernetesNow) =>
-  optionsOf(request.task, abilities).filter(
+  listPowerOptions(request.task, abilities).filter(
     ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
   );
 
@@ -53,7 +53,7 @@ const rowColumns: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder
 function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly Line[] {
   const { nodes, checks } = now.plan;
   const names = fitNames(nodes, maxNameWidth);
-  const steps = Map.groupBy(stepsOf(screen, now), ({ node }) => node);
+  const steps = Map.groupBy(getPlannedSteps(screen, now), ({ node }) => node);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
     const { text, tone } = summarizeNodeFindings(findingsAbout(now.plan, node.address));
@@ -62,7 +62,7 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
       ...(text === '' ? [] : [span(`${text}  `, tone)]),
       parts === '' && isReading ? span(`${statusGlyphs.reading} reading`, 'reading') : span(parts),
     ];
-    return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), textOf(rest)], rest };
+    return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), lineToText(rest)], rest };
   });
   const all = rows.map(({ cells }) => cells);
   const placed = placeColumns(rowColumns, all, columns - markWidth).slice(0, -1);
@@ -91,7 +91,7 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
   ];
 }
 
-function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
+function headerLines(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
   const running = new Set(nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))));
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
   return [
@@ -117,7 +117,7 @@ export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: num
   const option = optionAtCursor(screen);
   const node = kubernetesNode(screen, now);
   return {
-    head: headOf(screen, now, columns),
+    head: headerLines(screen, now, columns),
     rows: [...choiceLines(options), ...nodeRows(screen, now, columns)],
     keys: [...options.map(({ key }) => key), ...addresses],
     ...(node && { initial: node.address }),
@@ -128,7 +128,7 @@ export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: num
 
 /** Each step has two commands: one tries the image, and the other makes it permanent. */
 export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly StepText[] {
-  const steps = stepsOf(screen, now);
+  const steps = getPlannedSteps(screen, now);
   const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && now.upgrade.drain === true;
   return steps.map(({ node: { name, command }, part }, index) => ({
     title: `${index + 1} of ${steps.length}: ${partNames[part]} on ${name}`,

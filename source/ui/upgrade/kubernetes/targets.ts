@@ -1,7 +1,7 @@
-import { minorOf } from '../../../domain/minors.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../../../domain/node-facts.ts';
+import { getMinorVersion } from '../../../domain/minors.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../../domain/node-facts.ts';
 import { userKey } from '../../../domain/own-keys.ts';
-import { releaseOf } from '../../../domain/releases.ts';
+import { findRelease } from '../../../domain/releases.ts';
 import { withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
 import type { NodeVersions } from '../../../domain/upgrade-k8s/offers.ts';
 import { type Stage, stagesTo } from '../../../domain/upgrade-k8s/path.ts';
@@ -12,7 +12,7 @@ import { hanging, type Line } from '../../text/lines.ts';
 
 export function nodeVersions(screen: Screen): NodeVersions {
   const nodes = selectNodes(screen.cluster().nodes);
-  return { talos: nodes.map(talosVersionOf), kubernetes: nodes.map(kubernetesVersionOf) };
+  return { talos: nodes.map(getTalosVersion), kubernetes: nodes.map(getKubernetesVersion) };
 }
 
 export const stagesOnPath = (screen: Screen, goal: string): readonly Stage[] =>
@@ -25,24 +25,32 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
   const stages = stagesOnPath(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
   const steps = stages.at(-1)?.to === goal ? counted(stages.length, 'step') : 'no path';
-  const isPatch = nodeVersions(screen).kubernetes.every((one) => one === null || minorOf(one) === minorOf(goal));
-  const note = talos ? `needs Talos ${minorOf(talos.to)}` : isPatch ? `patch of ${minorOf(goal)}` : 'newer minor';
+  const isPatch = nodeVersions(screen).kubernetes.every(
+    (one) => one === null || getMinorVersion(one) === getMinorVersion(goal),
+  );
+  const note = talos
+    ? `needs Talos ${getMinorVersion(talos.to)}`
+    : isPatch
+      ? `patch of ${getMinorVersion(goal)}`
+      : 'newer minor';
   return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
 }
 
 function stageText(screen: Screen, { kind, to }: Stage): string {
   if (kind === 'kubernetes') return `Kubernetes ${to}`;
-  const range = releaseOf(screen.upgrade.releases, to)?.kubernetesRange;
+  const range = findRelease(screen.upgrade.releases, to)?.kubernetesRange;
   return `Talos ${to}${range ? `, which supports Kubernetes up to ${range.newest}` : ''}`;
 }
 
 /** Lists the upgrades that lead to this Kubernetes version, and the range that the running Talos supports. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
   const stages = stagesOnPath(screen, goal);
-  const supported = [...new Set(nodeVersions(screen).talos.map((one) => minorOf(one ?? '')))].flatMap((minor) => {
-    const range = minor === null ? null : releaseOf(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
-    return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
-  });
+  const supported = [...new Set(nodeVersions(screen).talos.map((one) => getMinorVersion(one ?? '')))].flatMap(
+    (minor) => {
+      const range = minor === null ? null : findRelease(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
+      return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
+    },
+  );
   const notes = [
     ...supported,
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),

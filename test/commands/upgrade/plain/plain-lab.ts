@@ -1,9 +1,9 @@
 import { vi } from 'vitest';
 import { createDialogue, type Dialogue } from '../../../../source/commands/shared/dialogue.ts';
-import { choicesOf } from '../../../../source/domain/run/choices.ts';
-import { leftRunningOf } from '../../../../source/domain/run/left-running.ts';
+import { listAvailableChoices } from '../../../../source/domain/run/choices.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/left-running.ts';
 import { advance } from '../../../../source/domain/run/machine.ts';
-import { turnOf } from '../../../../source/domain/run/turn.ts';
+import { getCurrentStep } from '../../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../../source/state/run/run-view.ts';
 import type { RunSource } from '../../../../source/ui/core/screen.ts';
@@ -107,7 +107,7 @@ export const ours = (state: RunState, patch: Partial<RunProgress> = {}): RunView
 export function followed(state: RunState, patch: Partial<FollowedStep> = {}): FollowedStep {
   return {
     ticket: state.step?.ticket ?? -1,
-    address: turnOf(state)?.node.address ?? '',
+    address: getCurrentStep(state)?.node.address ?? '',
     told: {
       generation: 'client-driven',
       steps: [],
@@ -148,7 +148,7 @@ export function fakeRun(first: RunView): FakeRun {
     const next = advance(state(), event).state;
     if (view.kind === 'ours') set({ kind: 'ours', run: { ...view.run, state: next } });
   };
-  const address = () => turnOf(state())?.node.address ?? '';
+  const address = () => getCurrentStep(state())?.node.address ?? '';
   return {
     asked,
     state,
@@ -173,13 +173,13 @@ export function fakeRun(first: RunView): FakeRun {
       return (state().nodes[state().at]?.confirmations ?? 0) > confirmations;
     },
     choose: (choice) => {
-      asked.push(choicesOf(state()).includes(choice) ? choice : `not offered: ${choice}`);
+      asked.push(listAvailableChoices(state()).includes(choice) ? choice : `not offered: ${choice}`);
       send({ type: 'chosen', choice, address: address() });
     },
     pause: () => send({ type: 'paused' }),
     resume: () => send({ type: 'continued' }),
     collectSupport: async () => 'the bundle is in /state/support/m1mac.zip',
     dismiss: () => asked.push('dismiss'),
-    leftRunning: () => leftRunningOf(state()),
+    leftRunning: () => describeRunLeftovers(state()),
   };
 }

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { hasRebooted } from '../../../../source/domain/run/health.ts';
-import { type Expected, type UpgradeCommandStatus, verdictOf } from '../../../../source/domain/run/kinds/upgrade.ts';
+import {
+  assessUpgrade,
+  type Expected,
+  type UpgradeCommandStatus,
+} from '../../../../source/domain/run/kinds/upgrade.ts';
 import type { Before, Condition, Observation } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
@@ -313,7 +317,7 @@ const withoutBoot: readonly Row[] = [
 describe('verdictOf', () => {
   it.each([...afterBoot, ...withoutBoot])('$title → $condition', (row) => {
     const { now, was, wanted, step = ended('yes'), condition, isFinal, reason } = row;
-    const verdict = verdictOf({ ...before, ...was }, { ...expected, ...wanted }, now, step);
+    const verdict = assessUpgrade({ ...before, ...was }, { ...expected, ...wanted }, now, step);
     expect(verdict).toMatchObject({ condition, isFinal });
     if (reason) expect(verdict.reasons).toContain(reason);
     if (condition === 'upgraded') expect(verdict.reasons).toEqual([]);

@@ -6,7 +6,7 @@ import type {
   MachineConfiguration,
   NodeSurvey,
 } from '../../../../source/domain/preflight/survey.ts';
-import { runPlanOf } from '../../../../source/domain/run/plan-run.ts';
+import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
 import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
 import { extensionsCheck } from '../../../../source/domain/upgrade/checks/extensions.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
@@ -90,7 +90,7 @@ describe('a plan with a changed schematic', () => {
 
   it.each(['v1.13.1', 'v1.13.9'])('goes to %s, and its run verifies the extension', (version) => {
     const { input, plan } = planned(schematic, next, version);
-    expect(runPlanOf(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes[0]).toMatchObject({
+    expect(buildUpgradeRunPlan(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes[0]).toMatchObject({
       image: `factory.talos.dev/metal-installer/${next}:${version}`,
       schematic: next,
       extensions: ['amd-ucode', 'iscsi-tools'],

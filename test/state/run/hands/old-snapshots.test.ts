@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RunSnapshot } from '../../../../source/domain/run/types.ts';
 import { singleName } from '../../../../source/domain/snapshot-names.ts';
-import { snapshotOf } from '../../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { removeOldSnapshots } from '../../../../source/state/run/hands/old-snapshots.ts';
 
 let folder = '';
@@ -16,7 +16,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 /** Named as by an earlier version: the journal proves the cluster, not the name. */
 function saved(day: number, revision = day, below = ''): RunSnapshot {
   const file = path.join(folder, below, singleName({ name: 'homelab-apply', key: null }, Date.UTC(2026, 11, day)));
-  const content = snapshotOf({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
+  const content = buildSnapshotFile({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, content);
   return { path: file, bytes: content.length, sha256: '' };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunState } from '../../../../source/domain/run/types.ts';
-import { snapshotOf } from '../../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { createJournal } from '../../../../source/state/run/journal.ts';
 import { update } from '../../../../source/state/store.ts';
 import type { Call, CallResult } from '../../../../source/talosctl/runner.ts';
@@ -62,7 +62,7 @@ describe('before the first node', () => {
   it('older snapshots are deleted, but not that of an unfinished run or of another cluster', async () => {
     const lab = await startHandsLab();
     update(lab.store, (state) => ({ ...state, clusterKey: '3fa91c07aabbccdd' }));
-    writesSnapshots(lab, snapshotOf({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: [] }));
+    writesSnapshots(lab, buildSnapshotFile({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: [] }));
     async function run(isEnded: boolean, changes: Partial<RunState['plan']> = {}): Promise<string> {
       const state = lab.begin(changes);
       const { snapshot } = await prepare(lab, state);

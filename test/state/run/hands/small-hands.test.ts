@@ -2,7 +2,7 @@ import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeState, RunState } from '../../../../source/domain/run/types.ts';
-import { zipOf } from '../../../../source/simulator/checksums.ts';
+import { createZipArchive } from '../../../../source/simulator/checksums.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../../../source/state/run/hands.ts';
 import { update } from '../../../../source/state/store.ts';
@@ -224,7 +224,7 @@ describe('the gate', () => {
   });
 });
 
-const archive = zipOf([{ name: 'dmesg.log', text: 'up' }]);
+const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 describe('a support bundle', () => {
   const collect = (lab: HandsLab) =>
