@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { configKeySchema } from '../source/config/problems.ts';
+import { getConfigJsonSchema } from '../source/config/problems.ts';
 
 const root = join(import.meta.dirname, '..');
 
@@ -16,7 +16,7 @@ interface Generated {
 
 /** What the generated files should hold now, and which of them do not. */
 export function generate(): Generated[] {
-  return [compare('config.schema.json', () => `${JSON.stringify(configKeySchema(), null, 2)}\n`)];
+  return [compare('config.schema.json', () => `${JSON.stringify(getConfigJsonSchema(), null, 2)}\n`)];
 }
 
 function compare(name: string, write: () => string): Generated {

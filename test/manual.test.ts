@@ -5,7 +5,7 @@ import { isKeyTableStale } from '../scripts/generate-key-table.ts';
 import { staleFiles } from '../scripts/generate-tables.ts';
 import { readArguments } from '../source/commands/arguments.ts';
 import { manualPages } from '../source/commands/docs/pages.ts';
-import { leafKeys } from '../source/config/problems.ts';
+import { listLeafKeys } from '../source/config/problems.ts';
 import { configSchema } from '../source/config/schema.ts';
 import { findingNames } from '../source/domain/finding-kinds.ts';
 import { checkIds } from '../source/domain/preflight/plan.ts';
@@ -78,7 +78,7 @@ describe('the manual', () => {
   });
 
   it('names only settings that exist', () => {
-    const keys = leafKeys().map(([key]) => key);
+    const keys = listLeafKeys().map(([key]) => key);
     const sections = new Set(keys.filter((key) => key.includes('.')).map((key) => key.split('.')[0]));
     const named = manualFiles
       .flatMap((file) => found(read(file), /`(\w+\.\w+)`/g))

@@ -1,6 +1,6 @@
-import { type KeySchema, leafKeys } from '../../source/config/problems.ts';
+import { type JsonSchemaNode, listLeafKeys } from '../../source/config/problems.ts';
 
-function settingRow([key, schema]: readonly [string, KeySchema]): string {
+function settingRow([key, schema]: readonly [string, JsonSchemaNode]): string {
   if (!schema.description) throw new Error(`${key} has no description`);
   const value = JSON.stringify(schema.default) ?? '';
   const usual = ['', '{}', '[]'].includes(value) ? '' : ` (\`${value}\`)`;
@@ -10,4 +10,4 @@ function settingRow([key, schema]: readonly [string, KeySchema]): string {
 }
 
 /** Every key of config.json. The ranges of numbers are left to the schema and to the error messages. */
-export const settingReference = (): string => leafKeys().map(settingRow).join('\n');
+export const settingReference = (): string => listLeafKeys().map(settingRow).join('\n');

@@ -1,5 +1,5 @@
 import { jumpModes } from '../config/names.ts';
-import type { Flags } from '../config/settings.ts';
+import type { SettingsFlags } from '../config/settings.ts';
 import { type Demo, demoNames, type ProgramOptions } from '../program/program-options.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -68,7 +68,7 @@ function refuseOnce({ name, refusesOnce = 'it always prints once and exits' }: A
   if (refusesOnce !== null) throw usage(`--once does not work with ${name}: ${refusesOnce}`);
 }
 
-function toConfigFlags(values: Shared, command: AnyCommand): Flags {
+function toConfigFlags(values: Shared, command: AnyCommand): SettingsFlags {
   return {
     config: values.config,
     talosconfig: values.talosconfig,

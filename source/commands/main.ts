@@ -1,6 +1,6 @@
-import { printMessage, restoreTerminal } from '../terminal/restore.ts';
+import { printExitMessage, restoreTerminal } from '../terminal/restore.ts';
 import { createShutdown, type Shutdown } from '../terminal/shutdown.ts';
-import { AppError, exitCodes, explained } from '../text/errors.ts';
+import { AppError, exitCodes, formatAppError } from '../text/errors.ts';
 import type { Arguments } from './arguments.ts';
 import { pointingToHelp } from './usage.ts';
 
@@ -11,7 +11,7 @@ function fail(error: unknown, { page }: Arguments, shutdown: Shutdown): void {
     return;
   }
   const exitCode = error.kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
-  shutdown.begin({ kind: 'quit', exitCode, message: explained(pointingToHelp(error, page?.name ?? null)) });
+  shutdown.begin({ kind: 'quit', exitCode, message: formatAppError(pointingToHelp(error, page?.name ?? null)) });
 }
 
 /** Runs a command. The program exits only through the shutdown. */
@@ -20,7 +20,7 @@ export async function main(args: Arguments): Promise<void> {
   // Plain output leaves the terminal unchanged, and must not be mixed with escape sequences.
   const restore = command.draws?.(request) ? restoreTerminal : () => true;
   const { debug } = program;
-  const shutdown = createShutdown({ process, restoreTerminal: restore, print: printMessage, debug });
+  const shutdown = createShutdown({ process, restoreTerminal: restore, print: printExitMessage, debug });
   shutdown.listen();
   await command.run(program, request, shutdown).catch((error: unknown) => fail(error, args, shutdown));
 }

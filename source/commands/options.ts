@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { didYouMean, jumpModes } from '../config/names.ts';
+import { findSimilarName, jumpModes } from '../config/names.ts';
 import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { commands } from './all.ts';
@@ -111,7 +111,7 @@ export function respell(argv: readonly string[]): readonly string[] {
 /** Suggests "--level" for `-l` or `--levle`. It lists several options if any of them could be meant. */
 function nearest(name: string, own: Options): string {
   const names = Object.keys({ ...own, ...sharedOptions });
-  const meant = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [didYouMean(name, names)];
+  const meant = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [findSimilarName(name, names)];
   const known = meant.flatMap((one) => (one === null ? [] : `--${one}`));
   return known.length === 0 ? '' : `: did you mean ${known.join(' or ')}?`;
 }

@@ -1,4 +1,4 @@
-import { didYouMean } from '../config/names.ts';
+import { findSimilarName } from '../config/names.ts';
 
 /** Maps the names of read-only commands in talosctl and other tools to their equivalents here. */
 const aliases: Readonly<Record<string, string>> = {
@@ -77,7 +77,7 @@ export function commandHint(typed: string, commands: readonly string[]): string 
   const word = typed.toLowerCase();
   // The first of equally similar names wins, so talos-tui's own commands come first.
   const known = [...commands, ...Object.keys(aliases), ...Object.keys(elsewhere)];
-  const meant = known.includes(word) ? word : didYouMean(word, known);
+  const meant = known.includes(word) ? word : findSimilarName(word, known);
   if (meant === null) return null;
   const advice = getOwnValue(elsewhere, meant);
   if (advice === null) return `did you mean talos-tui ${meant}?`;

@@ -1,14 +1,14 @@
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type ConfigFile, findInWorkingDirectory, type LoadedConfig } from './load.ts';
-import { expandPath, expandProgram, type Places } from './paths.ts';
-import { type Config, type ConfigInput, configSchema, keysWithoutTrust } from './schema.ts';
-import { addTrust, trustIn } from './trust.ts';
+import { type ConfigFile, findWorkingDirectoryConfig, type LoadedConfig } from './load.ts';
+import { expandPath, expandProgramPath, type HostEnvironment } from './paths.ts';
+import { type Config, type ConfigInput, configSchema, keysAllowedWithoutTrust } from './schema.ts';
+import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Returns the file's settings that may be used, with defaults for the rest. */
-export async function appliedFile(places: Places, file: ConfigFile): Promise<LoadedConfig> {
-  const { value, warnings } = await obeyed(places, file);
-  return { path: file.path, config: withPaths(configSchema.parse(value), file.folder, places), warnings };
+export async function resolveConfigFile(places: HostEnvironment, file: ConfigFile): Promise<LoadedConfig> {
+  const { value, warnings } = await filterByTrust(places, file);
+  return { path: file.path, config: withAbsolutePaths(configSchema.parse(value), file.folder, places), warnings };
 }
 
 /**
@@ -16,8 +16,8 @@ export async function appliedFile(places: Places, file: ConfigFile): Promise<Loa
  * @returns its path and the keys that take effect from now on
  * @throws AppError `configuration` if there is no talos-tui config.json there, or it is invalid
  */
-export async function trustWorkingDirectory(places: Places): Promise<{ path: string; keys: string[] }> {
-  const file = await findInWorkingDirectory(places);
+export async function trustWorkingDirectory(places: HostEnvironment): Promise<{ path: string; keys: string[] }> {
+  const file = await findWorkingDirectoryConfig(places);
   if (!file) {
     throw new AppError(
       'configuration',
@@ -25,13 +25,16 @@ export async function trustWorkingDirectory(places: Places): Promise<{ path: str
       'Change to the directory that has it. Its "$schema" ends with "talos-tui/config.schema.json" or is "./config.schema.json".',
     );
   }
-  await addTrust(places, places.workingDirectory, file.text);
+  await trustConfigFile(places, places.workingDirectory, file.text);
   return { path: file.path, keys: splitByTrust(file.value).needTrust };
 }
 
-async function obeyed(places: Places, file: ConfigFile): Promise<{ value: ConfigInput; warnings: string[] }> {
+async function filterByTrust(
+  places: HostEnvironment,
+  file: ConfigFile,
+): Promise<{ value: ConfigInput; warnings: string[] }> {
   if (!file.fromWorkingDirectory) return { value: file.value, warnings: [] };
-  const trust = await trustIn(places, file.folder, file.text);
+  const trust = await getConfigTrustStatus(places, file.folder, file.text);
   const { allowed, needTrust } = splitByTrust(file.value);
   if (trust === 'trusted' || needTrust.length === 0) return { value: file.value, warnings: [] };
   const reason = trust === 'changed' ? 'has changed since it was trusted' : 'is not trusted';
@@ -46,21 +49,23 @@ function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: st
   const allowed: Record<string, unknown> = {};
   const needTrust: string[] = [];
   for (const [key, entry] of Object.entries(value)) {
-    if (keysWithoutTrust.includes(key)) allowed[key] = entry;
-    else if (!keysWithoutTrust.some((free) => free.startsWith(`${key}.`))) needTrust.push(key);
+    if (keysAllowedWithoutTrust.includes(key)) allowed[key] = entry;
+    else if (!keysAllowedWithoutTrust.some((free) => free.startsWith(`${key}.`))) needTrust.push(key);
     else {
       const inner = Object.entries(entry as object);
-      allowed[key] = Object.fromEntries(inner.filter(([name]) => keysWithoutTrust.includes(`${key}.${name}`)));
-      needTrust.push(...inner.map(([name]) => `${key}.${name}`).filter((dotted) => !keysWithoutTrust.includes(dotted)));
+      allowed[key] = Object.fromEntries(inner.filter(([name]) => keysAllowedWithoutTrust.includes(`${key}.${name}`)));
+      needTrust.push(
+        ...inner.map(([name]) => `${key}.${name}`).filter((dotted) => !keysAllowedWithoutTrust.includes(dotted)),
+      );
     }
   }
   return { allowed, needTrust };
 }
 
 /** Relative paths start at the file's folder. The jump host's talosctl path is remote, so it is unchanged. */
-function withPaths(config: Config, folder: string, places: Places): Config {
+function withAbsolutePaths(config: Config, folder: string, places: HostEnvironment): Config {
   const path = (value: string) => expandPath(value, folder, places.homeDirectory);
-  const program = (value: string) => expandProgram(value, folder, places.homeDirectory);
+  const program = (value: string) => expandProgramPath(value, folder, places.homeDirectory);
   const { talosctl, upgrade, notify, talosconfig, configDirectory, configCommand } = config;
   const command = (words: readonly string[]) => words.map((word, at) => (at === 0 ? program(word) : word));
   const perMinor = Object.entries(talosctl.perMinor).map(([minor, value]) => [minor, program(value)]);

@@ -4,16 +4,16 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { parseContextNames } from './talosconfig.ts';
 
 /** These fields identify the client. The rest of a context belongs to the user. */
-const fields = ['ca', 'crt', 'key'] as const;
+const credentialFields = ['ca', 'crt', 'key'] as const;
 
 /** Returns the credentials of the single context that `talosctl config new` wrote. */
-function madeBy(made: string): Readonly<Record<(typeof fields)[number], string>> {
-  const { contexts = {} } = (parseDocument(made).toJS() ?? {}) as { contexts?: Record<string, object> };
+function extractCredentials(generated: string): Readonly<Record<(typeof credentialFields)[number], string>> {
+  const { contexts = {} } = (parseDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context = {}] = Object.values(contexts) as readonly Record<string, unknown>[];
-  const [ca, crt, key] = fields.map((name) => context[name]);
-  const isWhole = [ca, crt, key].every((value) => typeof value === 'string' && /^[\w+/=]+$/.test(value));
-  if (!isWhole) throw new AppError('other', 'talosctl generated a talosconfig without a certificate');
-  return { ca, crt, key } as Record<(typeof fields)[number], string>;
+  const [ca, crt, key] = credentialFields.map((name) => context[name]);
+  const isComplete = [ca, crt, key].every((value) => typeof value === 'string' && /^[\w+/=]+$/.test(value));
+  if (!isComplete) throw new AppError('other', 'talosctl generated a talosconfig without a certificate');
+  return { ca, crt, key } as Record<(typeof credentialFields)[number], string>;
 }
 
 /**
@@ -21,10 +21,10 @@ function madeBy(made: string): Readonly<Record<(typeof fields)[number], string>>
  * @param generated - the output of `talosctl config new`
  * @throws AppError `configuration` if the context's credentials are not plain values
  */
-export function withNewCertificate(source: string, context: string, made: string): string {
-  const credentials = madeBy(made);
+export function withNewCertificate(source: string, context: string, generated: string): string {
+  const credentials = extractCredentials(generated);
   const document = parseDocument(source, { logLevel: 'silent' });
-  const edits = fields.map((name) => {
+  const edits = credentialFields.map((name) => {
     const node = document.getIn(['contexts', context, name], true);
     if (document.errors.length > 0 || !isScalar(node) || !node.range || node.anchor !== undefined) {
       throw new AppError(
@@ -43,9 +43,9 @@ export function withNewCertificate(source: string, context: string, made: string
     .reduce((text, { from, to, text: value }) => text.slice(0, from) + value + text.slice(to), source);
 }
 
-const ownKeys: readonly string[] = ['context', 'contexts'];
+const talosconfigKeys: readonly string[] = ['context', 'contexts'];
 
-interface TalosconfigEntry {
+interface NewContextOptions {
   /** The name of the context. An existing context with this name is replaced. */
   readonly name: string;
   readonly endpoints: readonly string[];
@@ -58,20 +58,21 @@ interface TalosconfigEntry {
  * Parses a talosconfig, which may be empty. The key `contexts` is no proof, as a kubeconfig has it too.
  * @throws AppError `configuration` for any other kind of file
  */
-export function openTalosconfig(text: string, name = 'the file'): Document {
-  const refused = (reason: string): AppError =>
+export function parseTalosconfigDocument(text: string, name = 'the file'): Document {
+  const notEditableError = (reason: string): AppError =>
     new AppError(
       'configuration',
       `${sanitizeLine(name)} ${reason}, so it was not changed`,
       'Repair it, or set another one with --talosconfig.',
     );
   const file = parseDocument(text, { logLevel: 'silent' });
-  if (file.errors.length > 0) throw refused('is not valid YAML');
+  if (file.errors.length > 0) throw notEditableError('is not valid YAML');
   if (file.contents === null) return file;
   const keys = isMap(file.contents) ? file.contents.items.map(({ key }) => String(key)) : null;
-  const isOwn = keys?.every((key) => ownKeys.includes(key)) || ownKeys.every((key) => keys?.includes(key));
-  if (isOwn && parseContextNames(text) !== null) return file;
-  throw refused(keys?.includes('clusters') ? 'is a kubeconfig, not a talosconfig' : 'is not a talosconfig');
+  const isTalosconfig =
+    keys?.every((key) => talosconfigKeys.includes(key)) || talosconfigKeys.every((key) => keys?.includes(key));
+  if (isTalosconfig && parseContextNames(text) !== null) return file;
+  throw notEditableError(keys?.includes('clusters') ? 'is a kubeconfig, not a talosconfig' : 'is not a talosconfig');
 }
 
 /**
@@ -82,13 +83,13 @@ export function openTalosconfig(text: string, name = 'the file'): Document {
  */
 export function mergeTalosconfig(
   text: string | null,
-  made: string,
-  { name, endpoints, nodes, keepsCurrent = false }: TalosconfigEntry,
+  generated: string,
+  { name, endpoints, nodes, keepsCurrent = false }: NewContextOptions,
 ): string {
-  const { contexts = {} } = (parseDocument(made).toJS() ?? {}) as { contexts?: Record<string, object> };
+  const { contexts = {} } = (parseDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context] = Object.values(contexts);
   if (!context) throw new AppError('other', 'talosctl generated a talosconfig without a context');
-  const file = openTalosconfig(text ?? '');
+  const file = parseTalosconfigDocument(text ?? '');
   if (file.contents === null) file.contents = file.createNode({}) as never;
   // An empty `contexts:` key is not a map, so it is replaced with one.
   if (!isMap(file.get('contexts'))) file.set('contexts', file.createNode({}));

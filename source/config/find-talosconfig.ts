@@ -1,32 +1,32 @@
 import { join } from 'node:path';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { expandPath, type Places, variable } from './paths.ts';
+import { expandPath, getEnvVariable, type HostEnvironment } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import { parseContextNames } from './talosconfig.ts';
 
 /** A pod with a Talos service account has its talosconfig here (Talos, constants.ServiceAccountMountPath). */
-const serviceAccountPath = '/var/run/secrets/talos.dev/config';
+const serviceAccountConfigPath = '/var/run/secrets/talos.dev/config';
 
 /** A location that was searched and had no talosconfig. */
-export interface TalosconfigSearch {
+export interface SearchedLocation {
   /** The name of a flag or an environment variable, or a path. */
   readonly place: string;
   /** The result of the search there, e.g. "no such file". */
   readonly found: string;
 }
 
-export const formatSearchedLocation = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
+export const formatSearchedLocation = ({ place, found }: SearchedLocation): string => `${place}: ${found}`;
 
 export interface TalosconfigSearchResult {
   /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
   /** The locations that were searched, in order, for the screen that lists them. */
-  readonly searched: readonly TalosconfigSearch[];
+  readonly searched: readonly SearchedLocation[];
 }
 
 /** The settings that can point to a talosconfig. Paths from the configuration are already absolute. */
-export interface TalosconfigNames {
+export interface TalosconfigPathOptions {
   readonly flag: string | undefined;
   readonly config: string | undefined;
   readonly configDirectory: string | undefined;
@@ -40,20 +40,23 @@ export interface TalosconfigNames {
  * but here a named file must exist, because the next one could be for another cluster.
  * @throws AppError `configuration` if a named file does not exist, or a file cannot be read
  */
-export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<TalosconfigSearchResult> {
-  const searched: TalosconfigSearch[] = [];
+export async function findTalosconfig(
+  places: HostEnvironment,
+  names: TalosconfigPathOptions,
+): Promise<TalosconfigSearchResult> {
+  const searched: SearchedLocation[] = [];
   const named: [string, string | null | undefined, string][] = [
     ['--talosconfig', names.flag, 'not given'],
-    ['TALOSCONFIG', variable(places, 'TALOSCONFIG'), 'not set'],
+    ['TALOSCONFIG', getEnvVariable(places, 'TALOSCONFIG'), 'not set'],
     ['talosconfig in config.json', names.config, 'not set'],
   ];
-  for (const [by, name, without] of named) {
+  for (const [namedBy, name, unsetText] of named) {
     if (name && names.newFile && (await readConfigurationFile(names.newFile, 'talosconfig')) === null)
       return { file: null, searched };
-    if (name) return { file: await readNamed(places, name, by, searched), searched };
-    searched.push({ place: by, found: without });
+    if (name) return { file: await readExplicitTalosconfig(places, name, namedBy, searched), searched };
+    searched.push({ place: namedBy, found: unsetText });
   }
-  for (const path of usualPaths(places, names.configDirectory)) {
+  for (const path of listDefaultPaths(places, names.configDirectory)) {
     const text = await readConfigurationFile(path, 'talosconfig');
     // talosctl itself creates an empty talosconfig when it contacts a machine without having one.
     const isEmpty = text !== null && parseContextNames(text)?.length === 0;
@@ -64,39 +67,47 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
 }
 
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
-export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<TalosconfigSearchResult> {
+export async function findNamedTalosconfig(
+  places: HostEnvironment,
+  flag: string | undefined,
+): Promise<TalosconfigSearchResult> {
   if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
-  return { file: await readNamed(places, flag, '--talosconfig', []), searched: [] };
+  return { file: await readExplicitTalosconfig(places, flag, '--talosconfig', []), searched: [] };
 }
 
 /** Returns talosctl's default path, which is `$TALOS_HOME/config` or `~/.talos/config`. */
-export function ownTalosconfig(places: Places): string {
-  const talosHome = variable(places, 'TALOS_HOME') ?? '~/.talos';
+export function getDefaultTalosconfigPath(places: HostEnvironment): string {
+  const talosHome = getEnvVariable(places, 'TALOS_HOME') ?? '~/.talos';
   return join(expandPath(talosHome, places.workingDirectory, places.homeDirectory), 'config');
 }
 
 /** Returns the path that `--talosconfig` or `TALOSCONFIG` names, whether or not the file exists. */
-export function namedTalosconfig(places: Places, flag: string | undefined): string | undefined {
-  const name = flag || variable(places, 'TALOSCONFIG');
+export function getExplicitTalosconfigPath(places: HostEnvironment, flag: string | undefined): string | undefined {
+  const name = flag || getEnvVariable(places, 'TALOSCONFIG');
   return name ? expandPath(name, places.workingDirectory, places.homeDirectory) : undefined;
 }
 
-function usualPaths(places: Places, configDirectory: string | undefined): string[] {
-  const usual = [ownTalosconfig(places), serviceAccountPath];
-  return configDirectory === undefined ? usual : [...usual, join(configDirectory, 'talosconfig')];
+function listDefaultPaths(places: HostEnvironment, configDirectory: string | undefined): string[] {
+  const defaultPaths = [getDefaultTalosconfigPath(places), serviceAccountConfigPath];
+  return configDirectory === undefined ? defaultPaths : [...defaultPaths, join(configDirectory, 'talosconfig')];
 }
 
-async function readNamed(places: Places, name: string, by: string, before: readonly TalosconfigSearch[]) {
+async function readExplicitTalosconfig(
+  places: HostEnvironment,
+  name: string,
+  namedBy: string,
+  before: readonly SearchedLocation[],
+) {
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'talosconfig');
   if (text !== null) return { path, text };
-  const allSearched = [...before, { place: by, found: `${sanitizeLine(path)}, no such file` }];
+  const allSearched = [...before, { place: namedBy, found: `${sanitizeLine(path)}, no such file` }];
   throw new AppError(
     'configuration',
     [
-      `The talosconfig ${sanitizeLine(path)}, named by ${by}, does not exist. Searched, in this order:`,
+      `The talosconfig ${sanitizeLine(path)}, named by ${namedBy}, does not exist. Searched, in this order:`,
       ...allSearched.map(formatSearchedLocation),
     ].join('\n'),
-    `Fix ${by}, or remove it to use the next file found.`,
+    `Fix ${namedBy}, or remove it to use the next file found.`,
   );
 }

@@ -7,17 +7,17 @@ export interface JsonErrorDetails {
 }
 
 /** No configuration is this deep. The limit keeps hostile files from exhausting the stack. */
-const deepest = 100;
+const maxNestingDepth = 100;
 /** This includes no-break spaces from web pages. Each alternative starts differently, so there is no backtracking. */
-const blank = /(?:[ \t\r\n\u00a0]+|\/\/[^\n]*|\/\*(?:[^*]|\*(?!\/))*\*\/)*/y;
-const text = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
-const literal = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y;
+const whitespaceOrCommentPattern = /(?:[ \t\r\n\u00a0]+|\/\/[^\n]*|\/\*(?:[^*]|\*(?!\/))*\*\/)*/y;
+const stringPattern = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
+const literalPattern = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y;
 
 /**
  * Parses JSON with comments and trailing commas. Unlike JSON.parse, it gives the position of every error, rejects
  * duplicate keys, and stops at a depth of 100.
  */
-class JsonReader {
+class LenientJsonParser {
   private readonly source: string;
   private position = 0;
   /** The offset where the top-level object's content starts, and the range of each of its values. */
@@ -37,12 +37,12 @@ class JsonReader {
 
   private value(depth: number): unknown {
     this.skipBlank();
-    if (depth > deepest) this.fail('nested too deeply');
+    if (depth > maxNestingDepth) this.fail('nested too deeply');
     const next = this.source[this.position];
     if (next === '{') return this.object(depth);
     if (next === '[') return this.list(depth);
     if (next === '"') return this.string();
-    const word = this.take(literal);
+    const word = this.take(literalPattern);
     if (word !== null) return JSON.parse(word);
     return this.fail(
       next === "'"
@@ -99,13 +99,13 @@ class JsonReader {
   }
 
   private string(): string {
-    const match = this.take(text);
+    const match = this.take(stringPattern);
     if (match !== null) return JSON.parse(match);
     return this.fail('this string is not closed on its line, or has a control character or an unknown \\ sequence');
   }
 
   private skipBlank(): void {
-    this.take(blank);
+    this.take(whitespaceOrCommentPattern);
   }
 
   /** Consumes and returns the pattern's match at the current position, or returns null. */
@@ -146,9 +146,9 @@ class JsonSyntaxError extends Error {
 }
 
 /** The error never quotes the text, because it might contain a secret. */
-export function parseJson(source: string): { value: unknown } | { problem: JsonErrorDetails } {
+export function parseJsonWithComments(source: string): { value: unknown } | { problem: JsonErrorDetails } {
   try {
-    return { value: new JsonReader(source).document() };
+    return { value: new LenientJsonParser(source).document() };
   } catch (error) {
     if (error instanceof JsonSyntaxError) return { problem: error.mistake };
     throw error;
@@ -157,13 +157,13 @@ export function parseJson(source: string): { value: unknown } | { problem: JsonE
 
 /** Sets one key of a valid JSON object. The rest of the text stays as it is, with its comments and line ends. */
 export function withJsonKey(source: string, key: string, value: unknown): string {
-  const reader = new JsonReader(source);
+  const reader = new LenientJsonParser(source);
   reader.document();
   const { begin, values } = reader.outer;
   const newline = source.includes('\r\n') ? '\r\n' : '\n';
-  const written = JSON.stringify(value, null, 2).replaceAll('\n', `${newline}  `);
-  const place = values.get(key);
-  if (place) return source.slice(0, place[0]) + written + source.slice(place[1]);
-  const entry = `${newline}  ${JSON.stringify(key)}: ${written}${values.size > 0 ? ',' : newline}`;
+  const serialized = JSON.stringify(value, null, 2).replaceAll('\n', `${newline}  `);
+  const range = values.get(key);
+  if (range) return source.slice(0, range[0]) + serialized + source.slice(range[1]);
+  const entry = `${newline}  ${JSON.stringify(key)}: ${serialized}${values.size > 0 ? ',' : newline}`;
   return source.slice(0, begin) + entry + source.slice(begin);
 }

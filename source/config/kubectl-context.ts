@@ -2,33 +2,33 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { toCanonicalHost } from '../domain/address.ts';
-import { expandPath, type Places, variable } from './paths.ts';
+import { expandPath, getEnvVariable, type HostEnvironment } from './paths.ts';
 
 /** Returns the absolute paths that kubectl reads, which are those in $KUBECONFIG or else ~/.kube/config. */
-export function listedKubeconfigs(places: Places): readonly string[] {
-  const named = (variable(places, 'KUBECONFIG') ?? '').split(path.delimiter).filter(Boolean);
+export function listKubeconfigPaths(places: HostEnvironment): readonly string[] {
+  const named = (getEnvVariable(places, 'KUBECONFIG') ?? '').split(path.delimiter).filter(Boolean);
   const { workingDirectory, homeDirectory } = places;
   const all = named.length > 0 ? named : ['~/.kube/config'];
   return [...new Set(all.map((file) => expandPath(file, workingDirectory, homeDirectory)))];
 }
 
-interface Entries {
+interface KubeconfigEntries {
   readonly clusters: readonly { readonly name: string; readonly cluster: { readonly server: string } }[];
   readonly contexts: readonly { readonly name: unknown; readonly context: { readonly cluster: string } }[];
 }
 
-interface Context {
+interface KubeContext {
   readonly name: string;
   /** The host of the context's API server, or null if its cluster is not defined in the same file. */
   readonly host: string | null;
 }
 
 /** Returns an empty list if the file is missing or is not a kubeconfig. */
-function contextsIn(file: string): readonly Context[] {
+function readKubeContexts(file: string): readonly KubeContext[] {
   try {
     // Reading a named pipe would block until something writes to it.
     if (!statSync(file).isFile()) return [];
-    const { clusters, contexts }: Entries = parse(readFileSync(file, 'utf8'), { logLevel: 'silent' });
+    const { clusters, contexts }: KubeconfigEntries = parse(readFileSync(file, 'utf8'), { logLevel: 'silent' });
     return contexts.map(({ name, context }) => {
       const server = clusters.find((one) => one.name === context.cluster)?.cluster.server ?? '';
       return { name: String(name), host: URL.parse(server)?.hostname.replace(/^\[|\]$/g, '') ?? null };
@@ -39,7 +39,7 @@ function contextsIn(file: string): readonly Context[] {
 }
 
 /** Loopback hosts cannot identify a cluster, because local clusters share them and differ only in port. */
-const loopback = /^(?:localhost$|127\.|::1$)/;
+const loopbackHostPattern = /^(?:localhost$|127\.|::1$)/;
 
 /**
  * Picks a context whose server is a machine of this cluster, or else the name that Talos would give it. kubectl rejects
@@ -47,14 +47,14 @@ const loopback = /^(?:localhost$|127\.|::1$)/;
  * @param name - the name of the context in the talosconfig
  * @param addresses - the cluster's endpoints and nodes, as this machine reaches them
  */
-export function kubectlContext(name: string, addresses: readonly string[], places: Places): string {
-  const usual = `admin@${name}`;
-  const hosts = addresses.map(toCanonicalHost).filter((host) => !loopback.test(host));
-  const all = hosts.length === 0 ? [] : listedKubeconfigs(places).flatMap(contextsIn);
+export function chooseKubectlContext(name: string, addresses: readonly string[], places: HostEnvironment): string {
+  const defaultName = `admin@${name}`;
+  const hosts = addresses.map(toCanonicalHost).filter((host) => !loopbackHostPattern.test(host));
+  const all = hosts.length === 0 ? [] : listKubeconfigPaths(places).flatMap(readKubeContexts);
   // If several contexts share a name, kubectl uses the first.
-  const own = all
+  const matching = all
     .filter((one) => all.find((first) => first.name === one.name) === one)
     .filter((one) => one.host !== null && hosts.includes(one.host) && !/\p{C}/u.test(one.name))
     .map((one) => one.name);
-  return own.includes(usual) ? usual : (own[0] ?? usual);
+  return matching.includes(defaultName) ? defaultName : (matching[0] ?? defaultName);
 }

@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { parseJson } from './json.ts';
-import { expandPath, type Places, userConfigPath, variable } from './paths.ts';
+import { parseJsonWithComments } from './json.ts';
+import { expandPath, getEnvVariable, getUserConfigPath, type HostEnvironment } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import type { Config, ConfigInput } from './schema.ts';
 
@@ -10,13 +10,13 @@ import type { Config, ConfigInput } from './schema.ts';
  * A config.json belongs to talos-tui if its `$schema` ends with this (as in
  * `https://unpkg.com/talos-tui/config.schema.json`) or equals `localSchemaPath`.
  */
-const ourSchema = 'talos-tui/config.schema.json';
+const schemaUrlSuffix = 'talos-tui/config.schema.json';
 /** This `$schema` refers to a schema file next to config.json, as in this project's own folder. */
-const neighbourSchema = './config.schema.json';
+const localSchemaPath = './config.schema.json';
 
-export function isOurSchema(value: unknown): boolean {
+export function isTalosTuiSchema(value: unknown): boolean {
   if (typeof value !== 'string') return false;
-  return value === neighbourSchema || value === ourSchema || value.endsWith(`/${ourSchema}`);
+  return value === localSchemaPath || value === schemaUrlSuffix || value.endsWith(`/${schemaUrlSuffix}`);
 }
 
 /** A config.json that has been found and validated. */
@@ -38,54 +38,54 @@ export interface ConfigFile {
  * @param flag - the value of `--config`
  * @throws AppError `configuration` if a named file does not exist, or the file has errors (one line each)
  */
-export async function findConfigFile(places: Places, flag: string | undefined): Promise<ConfigFile | null> {
-  const fromEnvironment = variable(places, 'TALOS_TUI_CONFIG');
-  if (flag !== undefined) return readNamed(places, flag, '--config');
-  if (fromEnvironment) return readNamed(places, fromEnvironment, 'TALOS_TUI_CONFIG');
-  const path = userConfigPath(places);
+export async function findConfigFile(places: HostEnvironment, flag: string | undefined): Promise<ConfigFile | null> {
+  const fromEnvironment = getEnvVariable(places, 'TALOS_TUI_CONFIG');
+  if (flag !== undefined) return readExplicitConfigFile(places, flag, '--config');
+  if (fromEnvironment) return readExplicitConfigFile(places, fromEnvironment, 'TALOS_TUI_CONFIG');
+  const path = getUserConfigPath(places);
   const text = await readConfigurationFile(path, 'configuration file');
-  if (text !== null) return configFile(path, text, false);
-  return findInWorkingDirectory(places);
+  if (text !== null) return parseConfigFile(path, text, false);
+  return findWorkingDirectoryConfig(places);
 }
 
 /** Returns null if the working directory has no config.json, or if it belongs to another program. */
-export async function findInWorkingDirectory(places: Places): Promise<ConfigFile | null> {
+export async function findWorkingDirectoryConfig(places: HostEnvironment): Promise<ConfigFile | null> {
   const path = join(places.workingDirectory, 'config.json');
   // An unreadable file may belong to another program.
   const text = await readConfigurationFile(path, 'configuration file').catch(() => null);
-  if (text === null || !saysItIsOurs(text) || (await isOurCheckout(places.workingDirectory))) return null;
-  return configFile(path, text, true);
+  if (text === null || !hasTalosTuiSchema(text) || (await isTalosTuiCheckout(places.workingDirectory))) return null;
+  return parseConfigFile(path, text, true);
 }
 
 /** In a checkout of talos-tui, config.json is the bundled example and not the user's configuration. */
-async function isOurCheckout(folder: string): Promise<boolean> {
+async function isTalosTuiCheckout(folder: string): Promise<boolean> {
   const text = await readConfigurationFile(join(folder, 'package.json'), 'package').catch(() => null);
   return text !== null && /^\s*\{\s*"name"\s*:\s*"talos-tui"/.test(text);
 }
 
-async function readNamed(places: Places, named: string, by: string): Promise<ConfigFile> {
+async function readExplicitConfigFile(places: HostEnvironment, named: string, namedBy: string): Promise<ConfigFile> {
   const path = expandPath(named, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'configuration file');
   if (text === null) {
     throw new AppError(
       'configuration',
-      `The configuration file ${sanitizeLine(path)}, named by ${by}, does not exist.`,
-      `Fix the path, or remove ${by} to use ${sanitizeLine(userConfigPath(places))}.`,
+      `The configuration file ${sanitizeLine(path)}, named by ${namedBy}, does not exist.`,
+      `Fix the path, or remove ${namedBy} to use ${sanitizeLine(getUserConfigPath(places))}.`,
     );
   }
-  return configFile(path, text, false);
+  return parseConfigFile(path, text, false);
 }
 
 /** Invalid JSON is searched as text, so that a syntax error in a talos-tui file is not silently ignored. */
-function saysItIsOurs(text: string): boolean {
-  const parsed = parseJson(text);
-  if ('problem' in parsed) return isOurSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
+function hasTalosTuiSchema(text: string): boolean {
+  const parsed = parseJsonWithComments(text);
+  if ('problem' in parsed) return isTalosTuiSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
   const value = parsed.value;
-  return typeof value === 'object' && value !== null && '$schema' in value && isOurSchema(value.$schema);
+  return typeof value === 'object' && value !== null && '$schema' in value && isTalosTuiSchema(value.$schema);
 }
 
-async function configFile(path: string, text: string, fromWorkingDirectory: boolean): Promise<ConfigFile> {
-  const parsed = parseJson(text);
+async function parseConfigFile(path: string, text: string, fromWorkingDirectory: boolean): Promise<ConfigFile> {
+  const parsed = parseJsonWithComments(text);
   const name = `The configuration file ${sanitizeLine(path)}`;
   const hint = fromWorkingDirectory
     ? 'Fix it, or use another file with --config. `talos-tui docs configuration` lists every key.'
@@ -95,10 +95,13 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
     throw new AppError('configuration', `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`, hint);
   }
   // The validation code is imported on demand, because most users have no config.json.
-  const [{ configSchema }, { describeProblems }] = await Promise.all([import('./schema.ts'), import('./problems.ts')]);
+  const [{ configSchema }, { describeConfigProblems }] = await Promise.all([
+    import('./schema.ts'),
+    import('./problems.ts'),
+  ]);
   const checked = configSchema.safeParse(parsed.value);
   if (!checked.success) {
-    const lines = describeProblems(checked.error.issues, parsed.value);
+    const lines = describeConfigProblems(checked.error.issues, parsed.value);
     const count = lines.length === 1 ? 'a mistake' : 'mistakes';
     throw new AppError('configuration', `${name} has ${count}:\n${lines.join('\n')}`, hint);
   }
@@ -107,7 +110,7 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
 }
 
 /** These values repeat the schema's defaults for use without a config.json, as the schema is slow to load. */
-export const defaults: Config = {
+export const defaultConfigValues: Config = {
   talosctl: { path: 'talosctl', perMinor: {} },
   poll: {
     machineStatus: 90,
@@ -147,24 +150,24 @@ export interface LoadedConfig {
   readonly warnings: readonly string[];
 }
 
-export function defaultConfig(): LoadedConfig {
-  return { path: null, config: defaults, warnings: [] };
+export function getDefaultLoadedConfig(): LoadedConfig {
+  return { path: null, config: defaultConfigValues, warnings: [] };
 }
 
 /**
  * Finds and reads config.json (see `findConfigFile` for the search order and errors). From an untrusted working
- * directory only `keysWithoutTrust` apply, and a warning lists the other keys.
+ * directory only `keysAllowedWithoutTrust` apply, and a warning lists the other keys.
  */
-export async function loadConfig(places: Places, flag: string | undefined): Promise<LoadedConfig> {
+export async function loadConfig(places: HostEnvironment, flag: string | undefined): Promise<LoadedConfig> {
   const file = await findConfigFile(places, flag);
-  if (!file) return defaultConfig();
-  const { appliedFile } = await import('./applied-file.ts');
-  return appliedFile(places, file);
+  if (!file) return getDefaultLoadedConfig();
+  const { resolveConfigFile } = await import('./applied-file.ts');
+  return resolveConfigFile(places, file);
 }
 
 /** A practice cluster uses only the key bindings from config.json. An error in the file becomes a warning. */
-export async function practiceKeys(
-  places: Places,
+export async function loadPracticeKeyBindings(
+  places: HostEnvironment,
   flag: string | undefined,
 ): Promise<Pick<Config, 'keys'> & Pick<LoadedConfig, 'warnings'>> {
   try {

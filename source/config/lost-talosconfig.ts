@@ -3,10 +3,10 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { signClientCertificate, type TalosKeyPair } from './client-certificate.ts';
 import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
-import { getContextCa, parseContextNames, readCertificate } from './talosconfig.ts';
+import { getContextCa, parseClientCertificate, parseContextNames } from './talosconfig.ts';
 
 /** The user's choices, and the data that a new context needs. */
-export interface WantedContext {
+export interface ContextRenewalRequest {
   /** The context name that the user gave, or null to use the cluster's own. */
   readonly named: string | null;
   /** If this is null, the old certificate's roles are used, or os:admin for a new context. */
@@ -15,7 +15,7 @@ export interface WantedContext {
   readonly endpoints: readonly string[];
 }
 
-export interface Regained {
+export interface RenewedTalosconfig {
   /** The full text of the updated talosconfig. */
   readonly text: string;
   readonly context: string;
@@ -29,15 +29,18 @@ export interface Regained {
 const getCurrentContext = (text: string): string => String(parseDocument(text).get('context') ?? '');
 
 /** Finds this cluster's context with the given name. Without a name, it prefers the current context. */
-function oldContext(text: string, authority: string, named: string | null): string | null {
-  const own = (parseContextNames(text) ?? []).filter((name) => getContextCa(text, name) === authority);
-  return own.find((name) => name === (named ?? getCurrentContext(text))) ?? (named === null ? (own[0] ?? null) : null);
+function findExistingContext(text: string, authority: string, named: string | null): string | null {
+  const matching = (parseContextNames(text) ?? []).filter((name) => getContextCa(text, name) === authority);
+  return (
+    matching.find((name) => name === (named ?? getCurrentContext(text))) ??
+    (named === null ? (matching[0] ?? null) : null)
+  );
 }
 
 /** @throws AppError `configuration` if the roles are unknown, as a guess could turn a reader into an admin */
 function readContextRoles(text: string, context: string): readonly string[] {
   const crt = parseDocument(text).getIn(['contexts', context, 'crt']);
-  const { roles } = readCertificate(typeof crt === 'string' ? crt : null);
+  const { roles } = parseClientCertificate(typeof crt === 'string' ? crt : null);
   if (roles !== null && roles.length > 0) return roles;
   throw new AppError(
     'configuration',
@@ -47,7 +50,7 @@ function readContextRoles(text: string, context: string): readonly string[] {
 }
 
 /** @throws AppError `configuration` if the name is taken, or the endpoints are unknown */
-function newContext(text: string, { named, clusterName, endpoints }: WantedContext): string {
+function chooseNewContextName(text: string, { named, clusterName, endpoints }: ContextRenewalRequest): string {
   const name = named ?? clusterName ?? 'talos';
   if (parseContextNames(text)?.includes(name)) {
     const message = `the context ${sanitizeLine(name)} and these secrets belong to different clusters`;
@@ -68,13 +71,18 @@ function newContext(text: string, { named, clusterName, endpoints }: WantedConte
  * @param now - the current time in ms since the epoch
  * @throws AppError `configuration`, e.g. if the name belongs to another cluster
  */
-export function regain(text: string, authority: TalosKeyPair, wanted: WantedContext, now: number): Regained {
-  const old = oldContext(text, authority.crt, wanted.named);
-  const context = old ?? newContext(text, wanted);
-  const roles = wanted.roles ?? (old === null ? ['os:admin'] : readContextRoles(text, old));
+export function renewCredentials(
+  text: string,
+  authority: TalosKeyPair,
+  request: ContextRenewalRequest,
+  now: number,
+): RenewedTalosconfig {
+  const old = findExistingContext(text, authority.crt, request.named);
+  const context = old ?? chooseNewContextName(text, request);
+  const roles = request.roles ?? (old === null ? ['os:admin'] : readContextRoles(text, old));
   const credentials = { ca: authority.crt, ...signClientCertificate(authority, roles, now) };
-  const made = stringify({ contexts: { made: credentials } }, { lineWidth: 0 });
-  const entry = { name: context, endpoints: wanted.endpoints, nodes: [], keepsCurrent: true };
-  const changed = old === null ? mergeTalosconfig(text, made, entry) : withNewCertificate(text, old, made);
+  const generated = stringify({ contexts: { made: credentials } }, { lineWidth: 0 });
+  const entry = { name: context, endpoints: request.endpoints, nodes: [], keepsCurrent: true };
+  const changed = old === null ? mergeTalosconfig(text, generated, entry) : withNewCertificate(text, old, generated);
   return { text: changed, context, isNew: old === null, roles, currentContext: getCurrentContext(changed) };
 }

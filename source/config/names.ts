@@ -4,20 +4,20 @@ import { sanitizeLine } from '../text/sanitize.ts';
 
 const maxShownValueLength = 80;
 /** Matches PEM, 40 or more base64 characters (except a plain hex digest), and a password in a URL. */
-const secret = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
+const secretLikePattern = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
 
 /** JSON escapes only ASCII control characters. These others would be invisible and make a value misleading. */
-const invisible = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
+const invisibleCharacterPattern = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
-function escaped(character: string): string {
+function escapeCodePoint(character: string): string {
   return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }
 
 /** Formats a configuration value as one line of JSON, cut off at 80 characters. Likely secrets are hidden. */
-export function showValue(value: unknown): string {
+export function formatValueForMessage(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
-  if (secret.test(text)) return 'a value that is not shown because it looks like a secret';
-  const characters = [...sanitizeLine(text.replaceAll(invisible, escaped))];
+  if (secretLikePattern.test(text)) return 'a value that is not shown because it looks like a secret';
+  const characters = [...sanitizeLine(text.replaceAll(invisibleCharacterPattern, escapeCodePoint))];
   return characters.length > maxShownValueLength
     ? `${characters.slice(0, maxShownValueLength).join('')}…`
     : characters.join('');
@@ -29,7 +29,7 @@ export function showValue(value: unknown): string {
  * endpoints, `%` for IPv6 zones, and brackets for IPv6 with a port.
  */
 export const addressPattern = /^[A-Za-z0-9_:[][A-Za-z0-9_.:%[\]/-]{0,254}$/;
-export const addressRule = 'an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)';
+export const addressRuleText = 'an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)';
 
 /**
  * Matches an ssh user and host, where the host follows the last "@". It excludes options and shell syntax. User names
@@ -42,8 +42,8 @@ export const jumpDestinationPattern =
 export const jumpModes = ['auto', 'remote', 'forward'] as const;
 
 /** A context name goes into talosctl's arguments, so it must not look like an option or have control characters. */
-export const contextPattern = /^[^\u0000-\u001f\u007f-][^\u0000-\u001f\u007f]{0,254}$/;
-export const contextRule = 'a valid context name (not starting with -, no control characters)';
+export const contextNamePattern = /^[^\u0000-\u001f\u007f-][^\u0000-\u001f\u007f]{0,254}$/;
+export const contextNameRuleText = 'a valid context name (not starting with -, no control characters)';
 
 /**
  * Trims the entries and removes duplicates, keeping their order.
@@ -52,12 +52,12 @@ export const contextRule = 'a valid context name (not starting with -, no contro
  */
 export function cleanAddresses(entries: readonly string[], from: string): string[] {
   const trimmed = entries.map((entry) => entry.trim());
-  const wrong = trimmed.find((entry) => !addressPattern.test(entry));
-  if (wrong !== undefined) {
+  const invalid = trimmed.find((entry) => !addressPattern.test(entry));
+  if (invalid !== undefined) {
     throw new AppError(
       'configuration',
-      `${from}: ${showValue(wrong)} is not ${addressRule}.`,
-      wrong.includes(',') ? 'Write each one as a separate entry.' : 'Fix or remove this entry.',
+      `${from}: ${formatValueForMessage(invalid)} is not ${addressRuleText}.`,
+      invalid.includes(',') ? 'Write each one as a separate entry.' : 'Fix or remove this entry.',
     );
   }
   return [...new Set(trimmed)];
@@ -65,28 +65,32 @@ export function cleanAddresses(entries: readonly string[], from: string): string
 
 /** @throws AppError `configuration` if talosctl could misread the name. */
 export function checkContextName(name: string, from: string): void {
-  if (contextPattern.test(name)) return;
-  throw new AppError('configuration', `${from}: ${showValue(name)} is not ${contextRule}.`, 'Rename the context.');
+  if (contextNamePattern.test(name)) return;
+  throw new AppError(
+    'configuration',
+    `${from}: ${formatValueForMessage(name)} is not ${contextNameRuleText}.`,
+    'Rename the context.',
+  );
 }
 
 /**
  * Returns the name that was probably meant, or null. It may differ in style (`read_only` for readOnly) or in a few
  * letters, or be longer (`gate` for gateCommand).
  */
-export function didYouMean(wanted: string, names: readonly string[]): string | null {
-  const spelled = fold(wanted);
+export function findSimilarName(typed: string, names: readonly string[]): string | null {
+  const normalized = normalizeSpelling(typed);
   const ranked = names
-    .map((name) => ({ name, far: howFar(spelled, fold(name)) }))
-    .filter(({ far }) => far <= Math.max(1, Math.floor(spelled.length / 3)))
+    .map((name) => ({ name, far: getNameDistance(normalized, normalizeSpelling(name)) }))
+    .filter(({ far }) => far <= Math.max(1, Math.floor(normalized.length / 3)))
     .sort((a, b) => a.far - b.far);
   return ranked[0]?.name ?? null;
 }
 
 /** Removes differences of case and separators, which do not matter when guessing a name. */
-export function fold(name: string): string {
+export function normalizeSpelling(name: string): string {
   return name.toLowerCase().replaceAll(/[-_\s]/g, '');
 }
 
-function howFar(wanted: string, name: string): number {
-  return wanted.length >= 4 && name.includes(wanted) ? 1 : distance(wanted, name);
+function getNameDistance(typed: string, name: string): number {
+  return typed.length >= 4 && name.includes(typed) ? 1 : distance(typed, name);
 }

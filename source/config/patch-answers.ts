@@ -5,9 +5,9 @@ import type { PatchAnswers } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { withJsonKey } from './json.ts';
 import { type ConfigFile, findConfigFile } from './load.ts';
-import { expandPath, type Places, userConfigPath } from './paths.ts';
-import { replaceFile } from './private-file.ts';
-import { addTrust, trustIn } from './trust.ts';
+import { expandPath, getUserConfigPath, type HostEnvironment } from './paths.ts';
+import { replaceFileAtomically } from './private-file.ts';
+import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
 export interface PatchAnswerStore {
@@ -17,38 +17,38 @@ export interface PatchAnswerStore {
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
-export function createPatchAnswerStore(places: Places, named: string | null): PatchAnswerStore {
+export function createPatchAnswerStore(places: HostEnvironment, configPath: string | null): PatchAnswerStore {
   // The default search comes first, because only it marks the working directory's file as needing trust.
   async function find(): Promise<ConfigFile | null> {
-    const usual = await findConfigFile(places, undefined).catch(() => null);
-    return usual?.path === named ? usual : findConfigFile(places, named ?? undefined);
+    const defaultFile = await findConfigFile(places, undefined).catch(() => null);
+    return defaultFile?.path === configPath ? defaultFile : findConfigFile(places, configPath ?? undefined);
   }
-  const isObeyed = async ({ fromWorkingDirectory, folder, text }: ConfigFile): Promise<boolean> =>
-    !fromWorkingDirectory || (await trustIn(places, folder, text)) === 'trusted';
-  const keyIn = (file: ConfigFile | null, folder: string): string =>
+  const isTrusted = async ({ fromWorkingDirectory, folder, text }: ConfigFile): Promise<boolean> =>
+    !fromWorkingDirectory || (await getConfigTrustStatus(places, folder, text)) === 'trusted';
+  const findFolderKey = (file: ConfigFile | null, folder: string): string =>
     Object.keys(file?.value.configPatches ?? {}).find(
       (key) => file && path.resolve(expandPath(key, file.folder, places.homeDirectory)) === path.resolve(folder),
     ) ?? folder;
   return {
     async read(folder) {
       const file = await find().catch(() => null);
-      return file && (await isObeyed(file)) ? (file.value.configPatches?.[keyIn(file, folder)] ?? {}) : {};
+      return file && (await isTrusted(file)) ? (file.value.configPatches?.[findFolderKey(file, folder)] ?? {}) : {};
     },
     async keep(folder, answers) {
       const file = await find();
-      if (file && !(await isObeyed(file)))
+      if (file && !(await isTrusted(file)))
         throw new AppError('configuration', `./config.json is not trusted: read it, then run ${talosTuiLine('trust')}`);
-      const configPatches = { ...file?.value.configPatches, [keyIn(file, folder)]: answers };
+      const configPatches = { ...file?.value.configPatches, [findFolderKey(file, folder)]: answers };
       const text = withJsonKey(file?.text ?? '{}\n', 'configPatches', configPatches);
       // The file may be a symbolic link into the user's dotfiles.
-      const target = file ? await realpath(file.path) : userConfigPath(places);
+      const target = file ? await realpath(file.path) : getUserConfigPath(places);
       const mode = file ? (await stat(target)).mode : 0o600;
       await mkdir(path.dirname(target), { recursive: true });
-      await replaceFile(target, async (handle) => {
+      await replaceFileAtomically(target, async (handle) => {
         await handle.writeFile(text);
         await handle.chmod(mode);
       });
-      if (file?.fromWorkingDirectory) await addTrust(places, file.folder, text);
+      if (file?.fromWorkingDirectory) await trustConfigFile(places, file.folder, text);
       return file?.path ?? target;
     },
   };

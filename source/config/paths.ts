@@ -2,15 +2,15 @@ import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 
 /** The process environment is passed as a parameter, so that tests and the practice cluster can supply their own. */
-export interface Places {
+export interface HostEnvironment {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
   readonly homeDirectory: string;
 }
 
 /** Returns null if the variable is unset or empty. */
-export function variable(places: Places, name: string): string | null {
-  return places.environment[name] || null;
+export function getEnvVariable(host: HostEnvironment, name: string): string | null {
+  return host.environment[name] || null;
 }
 
 /** Expands `~` and `~/…` to the home folder, and resolves a relative path against `folder`. */
@@ -20,27 +20,27 @@ export function expandPath(path: string, folder: string, homeDirectory: string):
 }
 
 /** Expands a program's path. A bare name is left unchanged, so that it is looked up in PATH. */
-export function expandProgram(program: string, folder: string, homeDirectory: string): string {
+export function expandProgramPath(program: string, folder: string, homeDirectory: string): string {
   return program.includes('/') || program === '~' ? expandPath(program, folder, homeDirectory) : program;
 }
 
 /** Returns `$XDG_CONFIG_HOME/talos-tui/config.json`, where the variable defaults to ~/.config. */
-export function userConfigPath(places: Places): string {
-  return join(xdgFolder(places, 'XDG_CONFIG_HOME', '.config'), 'talos-tui', 'config.json');
+export function getUserConfigPath(host: HostEnvironment): string {
+  return join(getXdgFolder(host, 'XDG_CONFIG_HOME', '.config'), 'talos-tui', 'config.json');
 }
 
 /** Returns the private folder `$XDG_STATE_HOME/talos-tui`, where the variable defaults to ~/.local/state. */
-export function stateFolder(places: Places): string {
-  return join(xdgFolder(places, 'XDG_STATE_HOME', '.local/state'), 'talos-tui');
+export function getStateFolder(host: HostEnvironment): string {
+  return join(getXdgFolder(host, 'XDG_STATE_HOME', '.local/state'), 'talos-tui');
 }
 
 /** The XDG base directory specification requires relative paths to be ignored. */
-function xdgFolder(places: Places, name: string, standard: string): string {
-  const value = variable(places, name);
-  return value && isAbsolute(value) ? value : join(places.homeDirectory, standard);
+function getXdgFolder(host: HostEnvironment, name: string, fallback: string): string {
+  const value = getEnvVariable(host, name);
+  return value && isAbsolute(value) ? value : join(host.homeDirectory, fallback);
 }
 
-export function userPlaces(): Places {
+export function getHostEnvironment(): HostEnvironment {
   return {
     environment: process.env,
     workingDirectory: process.cwd(),

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 /** Writes files that only their owner can read (0600). A write is all or nothing, even after a power cut. */
 
 /** Writes the content to the open, empty file. */
-type Fill = (file: FileHandle) => Promise<void>;
+type FileContentWriter = (file: FileHandle) => Promise<void>;
 
 /** These codes mean that the file system has no hard links, like FAT and many network file systems. */
-const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
+const noHardLinkErrorCodes: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
 
 /** Creates the directory and its parents, readable only by the owner (0700). @throws a file system error */
 export async function makePrivateFolder(folder: string): Promise<void> {
@@ -20,21 +20,25 @@ export async function makePrivateFolder(folder: string): Promise<void> {
  * A symbolic link is replaced, not followed.
  * @throws any error of the file system or `writeContent`, leaving the old file unchanged and nothing else behind
  */
-export function replaceFile(path: string, fill: Fill): Promise<void> {
-  return writeBeside(path, fill, (temporary) => rename(temporary, path));
+export function replaceFileAtomically(path: string, writeContent: FileContentWriter): Promise<void> {
+  return writeViaTemporaryFile(path, writeContent, (temporary) => rename(temporary, path));
 }
 
 /** Like `replaceFileAtomically`, but fails with EEXIST if the path exists, even as a broken symbolic link. */
-export function createFile(path: string, fill: Fill): Promise<void> {
-  return writeBeside(path, fill, (temporary) => renameToNew(temporary, path));
+export function createFileAtomically(path: string, writeContent: FileContentWriter): Promise<void> {
+  return writeViaTemporaryFile(path, writeContent, (temporary) => renameWithoutOverwrite(temporary, path));
 }
 
-async function writeBeside(path: string, fill: Fill, putInPlace: (temporary: string) => Promise<void>): Promise<void> {
+async function writeViaTemporaryFile(
+  path: string,
+  writeContent: FileContentWriter,
+  putInPlace: (temporary: string) => Promise<void>,
+): Promise<void> {
   // The name is not the file's own name plus a suffix, because that could be too long.
   const temporary = join(dirname(path), `.talos-tui-${randomUUID()}`);
   const file = await open(temporary, 'wx', 0o600);
   try {
-    await fill(file);
+    await writeContent(file);
     await file.sync();
     await file.close();
     await putInPlace(temporary);
@@ -45,13 +49,13 @@ async function writeBeside(path: string, fill: Fill, putInPlace: (temporary: str
   }
 }
 
-async function renameToNew(temporary: string, path: string): Promise<void> {
+async function renameWithoutOverwrite(temporary: string, path: string): Promise<void> {
   try {
     // Unlike a rename, a link never replaces another file.
     await link(temporary, path);
   } catch (error) {
-    if (!withoutLinks.includes((error as NodeJS.ErrnoException).code)) throw error;
-    if (await isThere(path)) throw Object.assign(new Error(`${path} exists`), { code: 'EEXIST' });
+    if (!noHardLinkErrorCodes.includes((error as NodeJS.ErrnoException).code)) throw error;
+    if (await pathExists(path)) throw Object.assign(new Error(`${path} exists`), { code: 'EEXIST' });
     await rename(temporary, path);
     return;
   }
@@ -59,7 +63,7 @@ async function renameToNew(temporary: string, path: string): Promise<void> {
 }
 
 /** A broken symbolic link also counts as existing. */
-export async function isThere(path: string): Promise<boolean> {
+export async function pathExists(path: string): Promise<boolean> {
   try {
     await lstat(path);
     return true;

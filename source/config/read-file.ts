@@ -5,21 +5,21 @@ import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-const mebibyte = 1024 * 1024;
+const bytesPerMebibyte = 1024 * 1024;
 /** This is far more than any configuration needs, but keeps a wrong path from filling the memory. */
 const defaultMaxMebibytes = 1;
 
 /** The text of a file, or the reason it could not be read and a remedy. */
-export type FileText = { readonly text: string } | { readonly problem: string; readonly hint: string };
+export type TextFileResult = { readonly text: string } | { readonly problem: string; readonly hint: string };
 
 /** Returns null if the file does not exist. Pipes, oversized files and binary files are rejected. */
-export async function readTextFile(path: string, maxMebibytes = defaultMaxMebibytes): Promise<FileText | null> {
+export async function readTextFile(path: string, maxMebibytes = defaultMaxMebibytes): Promise<TextFileResult | null> {
   try {
-    return { text: await read(path, maxMebibytes) };
+    return { text: await readRegularTextFile(path, maxMebibytes) };
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
-    const [problem, hint] = reasons(error as NodeJS.ErrnoException, maxMebibytes);
+    const [problem, hint] = describeReadError(error as NodeJS.ErrnoException, maxMebibytes);
     return { problem, hint };
   }
 }
@@ -32,22 +32,22 @@ export async function readTextFile(path: string, maxMebibytes = defaultMaxMebiby
  */
 export async function readConfigurationFile(
   path: string,
-  what: string,
+  fileKind: string,
   maxMebibytes = defaultMaxMebibytes,
 ): Promise<string | null> {
   const result = await readTextFile(path, maxMebibytes);
   if (result === null || 'text' in result) return result?.text ?? null;
-  const message = `The ${what} ${sanitizeLine(path)} cannot be read: ${result.problem}.`;
+  const message = `The ${fileKind} ${sanitizeLine(path)} cannot be read: ${result.problem}.`;
   throw new AppError('configuration', message, result.hint);
 }
 
-async function read(path: string, maxMebibytes: number): Promise<string> {
+async function readRegularTextFile(path: string, maxMebibytes: number): Promise<string> {
   // Without O_NONBLOCK, opening a pipe waits until somebody writes to it.
   const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const { size, isFile } = await handle.stat().then((stat) => ({ size: stat.size, isFile: stat.isFile() }));
     if (!isFile) throw Object.assign(new Error('no file'), { code: 'no-file' });
-    if (size > maxMebibytes * mebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
+    if (size > maxMebibytes * bytesPerMebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
     const decoded = decodeText(await handle.readFile());
     if ('text' in decoded) return decoded.text;
     throw Object.assign(new Error(decoded.problem), { code: 'no-text' });
@@ -56,7 +56,7 @@ async function read(path: string, maxMebibytes: number): Promise<string> {
   }
 }
 
-function reasons(error: NodeJS.ErrnoException, maxMebibytes: number): [string, string] {
+function describeReadError(error: NodeJS.ErrnoException, maxMebibytes: number): [string, string] {
   switch (error.code) {
     case 'no-file':
     case 'EISDIR':

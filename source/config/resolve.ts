@@ -2,15 +2,15 @@ import { quoteForShell } from '../domain/shell-quote.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearchResult } from './find-talosconfig.ts';
-import { defaultConfig, type LoadedConfig, loadConfig } from './load.ts';
-import { cleanAddresses, didYouMean, jumpDestinationPattern } from './names.ts';
-import { expandPath, expandProgram, type Places } from './paths.ts';
+import { getDefaultLoadedConfig, type LoadedConfig, loadConfig } from './load.ts';
+import { cleanAddresses, findSimilarName, jumpDestinationPattern } from './names.ts';
+import { expandPath, expandProgramPath, type HostEnvironment } from './paths.ts';
 import type { Config } from './schema.ts';
-import type { Flags, JumpSettings, Settings } from './settings.ts';
-import { type ContextChoice, parseContextNames, readTalosconfig, type Talosconfig } from './talosconfig.ts';
+import type { JumpHostSettings, Settings, SettingsFlags } from './settings.ts';
+import { parseContextNames, type RequestedContext, readTalosconfig, type Talosconfig } from './talosconfig.ts';
 
 /** Parses "user@host", "user@host:port" or "user@[::1]:port". An IPv6 address needs brackets to take a port. */
-function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
+function parseJumpDestination(jump: string): Pick<JumpHostSettings, 'destination' | 'port'> {
   const [, user = '', bracketed, port] = /^(.*@)?\[([^\]]+)\](?::(\d+))?$/.exec(jump) ?? [];
   const [, plain, plainPort] = /^((?:.*@)?[^:@]+):(\d+)$/.exec(jump) ?? [];
   const destination = bracketed === undefined ? (plain ?? jump) : `${user}${bracketed}`;
@@ -31,10 +31,10 @@ function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
  * @throws AppError `configuration` if the flag is not a valid host
  */
 export function resolveJumpHost(
-  { jump, jumpMode: typedMode }: Flags,
+  { jump, jumpMode: typedMode }: SettingsFlags,
   { jumpHost, jumpHosts, jumpMode }: Config,
   context: string | null,
-): JumpSettings | null {
+): JumpHostSettings | null {
   if (jump === 'none') return null;
   const own = context !== null && Object.hasOwn(jumpHosts, context) ? jumpHosts[context] : undefined;
   const configured = own ?? jumpHost;
@@ -49,31 +49,31 @@ export function resolveJumpHost(
     // If talosctl runs locally, it uses the local talosconfig.
     talosconfig: mode === 'remote' ? talosconfig : null,
   };
-  if (jump !== undefined) return { ...rest, ...typed(jump) };
+  if (jump !== undefined) return { ...rest, ...parseJumpDestination(jump) };
   return configured ? { ...rest, destination: configured.destination, port: configured.port ?? null } : null;
 }
 
-type ContextMarks = Config['contexts'][string];
+type ContextOptions = Config['contexts'][string];
 
-const unmarked: ContextMarks = { production: false, readOnly: false };
+const defaultContextOptions: ContextOptions = { production: false, readOnly: false };
 
-function getContextOptions({ contexts }: Config, context: string | null): ContextMarks {
+function getContextOptions({ contexts }: Config, context: string | null): ContextOptions {
   const marks = context !== null && Object.hasOwn(contexts, context) ? contexts[context] : undefined;
-  return marks ?? unmarked;
+  return marks ?? defaultContextOptions;
 }
 
 /**
  * Warns if config.json probably misspells a context, which would leave it unprotected. Other unknown names may belong
  * to another talosconfig.
  */
-function misspelledMarks({ contexts }: Config, names: readonly string[]): readonly string[] {
+function misspeltContextWarnings({ contexts }: Config, names: readonly string[]): readonly string[] {
   const open = names.filter((name) => !Object.hasOwn(contexts, name));
   return Object.keys(contexts).flatMap((marked) => {
-    const meant = names.includes(marked) ? null : didYouMean(marked, open);
-    return meant === null
+    const suggestion = names.includes(marked) ? null : findSimilarName(marked, open);
+    return suggestion === null
       ? []
       : [
-          `config.json marks the context ${sanitizeLine(marked)}, which the talosconfig does not have; did you mean ${sanitizeLine(meant)}?`,
+          `config.json marks the context ${sanitizeLine(marked)}, which the talosconfig does not have; did you mean ${sanitizeLine(suggestion)}?`,
         ];
   });
 }
@@ -84,12 +84,12 @@ const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly stri
   'Omni allows reading, reboots and service restarts, but no upgrades, resets, configurations, kubeconfig or restores (talos-tui docs install)',
 ];
 
-export interface ResolveInput extends Places {
-  readonly flags: Flags;
+export interface ResolveSettingsInput extends HostEnvironment {
+  readonly flags: SettingsFlags;
   /** For a practice cluster, no config.json is read, and only the talosconfig from the flag is used. */
   readonly practice?: boolean;
   /** Reads the talosconfig on the jump host. If it is omitted, the jump host is not searched. @throws AppError */
-  readonly readThere?: (jumpHost: JumpSettings) => Promise<NonNullable<TalosconfigSearchResult['file']>>;
+  readonly readRemote?: (jumpHost: JumpHostSettings) => Promise<NonNullable<TalosconfigSearchResult['file']>>;
   /** The path of the named talosconfig, if the command can create it. */
   readonly newTalosconfig?: string | undefined;
 }
@@ -99,23 +99,23 @@ export interface ResolveInput extends Places {
  * @throws AppError `configuration` for an error in a file or flag, or if no endpoints are set anywhere. A missing
  * talosconfig is an error only if it was named (see `Settings.talosconfig`).
  */
-export async function resolveSettings(input: ResolveInput): Promise<Settings> {
+export async function resolveSettings(input: ResolveSettingsInput): Promise<Settings> {
   const { flags, practice = false } = input;
-  const loaded = practice ? defaultConfig() : await loadConfig(input, flags.config);
+  const loaded = practice ? getDefaultLoadedConfig() : await loadConfig(input, flags.config);
   const { config } = loaded;
   const { talosconfig, searched, jumpHost } = practice
     ? await readPracticeTalosconfig(input, config)
-    : await readOwnTalosconfig(input, config);
+    : await readUserTalosconfig(input, config);
   const marks = getContextOptions(config, talosconfig?.contextName ?? null);
   const nodes = resolveNodeAddresses(flags, loaded, talosconfig);
   return {
-    ...fromConfig(loaded),
+    ...settingsFromConfig(loaded),
     warnings: [
       ...loaded.warnings,
-      ...misspelledMarks(config, talosconfig?.contextNames ?? []),
+      ...misspeltContextWarnings(config, talosconfig?.contextNames ?? []),
       ...(talosconfig?.isOmni ? omniWarnings(nodes) : []),
     ],
-    ...(jumpHost?.mode === 'remote' && { talosctlPerMinor: inHomeThere(input, config) }),
+    ...(jumpHost?.mode === 'remote' && { talosctlPerMinor: toRemoteTalosctlPaths(input, config) }),
     jumpHost,
     talosconfig,
     context: talosconfig?.contextName ?? null,
@@ -124,7 +124,7 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
     talosctlPath:
       flags.talosctl === undefined
         ? config.talosctl.path
-        : expandProgram(flags.talosctl, input.workingDirectory, input.homeDirectory),
+        : expandProgramPath(flags.talosctl, input.workingDirectory, input.homeDirectory),
     configDirectory: resolveConfigDirectory(input, config),
     readOnly: (flags.readOnly ?? config.readOnly) || marks.readOnly,
     production: marks.production,
@@ -135,7 +135,7 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
 }
 
 function resolveConfigDirectory(
-  { flags, workingDirectory, homeDirectory }: ResolveInput,
+  { flags, workingDirectory, homeDirectory }: ResolveSettingsInput,
   config: Config,
 ): string | null {
   if (!flags.folder) return config.configDirectory ?? null;
@@ -143,7 +143,10 @@ function resolveConfigDirectory(
 }
 
 /** Restores "~/", which was expanded to the local home folder, because these programs run on the jump host. */
-function inHomeThere({ homeDirectory }: ResolveInput, { talosctl }: Config): Settings['talosctlPerMinor'] {
+function toRemoteTalosctlPaths(
+  { homeDirectory }: ResolveSettingsInput,
+  { talosctl }: Config,
+): Settings['talosctlPerMinor'] {
   const entries = Object.entries(talosctl.perMinor).map(([minor, path]) => {
     const isInHome = path.startsWith(`${homeDirectory}/`);
     return [minor, isInHome ? `~${path.slice(homeDirectory.length)}` : path];
@@ -151,23 +154,23 @@ function inHomeThere({ homeDirectory }: ResolveInput, { talosctl }: Config): Set
   return Object.fromEntries(entries);
 }
 
-interface Own extends Pick<Settings, 'talosconfig' | 'searched'> {
+interface LoadedTalosconfig extends Pick<Settings, 'talosconfig' | 'searched'> {
   /** Its `talosconfig` is set only if the talosconfig was read from the jump host. */
-  readonly jumpHost: JumpSettings | null;
+  readonly jumpHost: JumpHostSettings | null;
 }
 
-async function readPracticeTalosconfig(input: ResolveInput, config: Config): Promise<Own> {
+async function readPracticeTalosconfig(input: ResolveSettingsInput, config: Config): Promise<LoadedTalosconfig> {
   const { file, searched } = await findNamedTalosconfig(input, input.flags.talosconfig);
-  const talosconfig = file && readTalosconfig(file.path, file.text, chosenContext(input.flags, config));
+  const talosconfig = file && readTalosconfig(file.path, file.text, getRequestedContext(input.flags, config));
   return { talosconfig, searched, jumpHost: null };
 }
 
 /** Reads the local talosconfig, or the one on the jump host if the configuration says so. */
-async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<Own> {
+async function readUserTalosconfig(input: ResolveSettingsInput, config: Config): Promise<LoadedTalosconfig> {
   const { flags } = input;
-  const chosen = chosenContext(flags, config);
-  const there = await readTalosconfigThere(input, config, chosen);
-  if (there) return there;
+  const chosen = getRequestedContext(flags, config);
+  const remote = await readRemoteTalosconfig(input, config, chosen);
+  if (remote) return remote;
   const { file, searched } = await findTalosconfig(input, {
     flag: flags.talosconfig,
     config: config.talosconfig,
@@ -179,25 +182,25 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
   const { contextName } = talosconfig;
   // The current context is known only now, and its jump host may have a different talosconfig.
   const current = { name: contextName, by: `the current context in ${sanitizeLine(file.path)}` };
-  const its = await readTalosconfigThere(input, config, current);
-  if (its) return its;
+  const contextRemote = await readRemoteTalosconfig(input, config, current);
+  if (contextRemote) return contextRemote;
   const jumpHost = resolveJumpHost(flags, config, contextName);
   return { talosconfig, searched, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
 }
 
 /** Returns null if the local talosconfig is sent to the jump host, as one from the command line always is. */
-async function readTalosconfigThere(
-  { flags, readThere }: ResolveInput,
+async function readRemoteTalosconfig(
+  { flags, readRemote }: ResolveSettingsInput,
   config: Config,
-  context: ContextChoice | null,
-): Promise<Own | null> {
+  context: RequestedContext | null,
+): Promise<LoadedTalosconfig | null> {
   const jumpHost = resolveJumpHost(flags, config, context?.name ?? null);
-  if (!readThere || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
-  const { path, text } = await readThere(jumpHost);
+  if (!readRemote || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
+  const { path, text } = await readRemote(jumpHost);
   return { talosconfig: readTalosconfig(path, text, context), searched: [], jumpHost };
 }
 
-function fromConfig({ path, config }: LoadedConfig) {
+function settingsFromConfig({ path, config }: LoadedConfig) {
   const { upgrade } = config;
   const poll = Object.fromEntries(Object.entries(config.poll).map(([key, seconds]) => [key, seconds * 1000]));
   return {
@@ -222,46 +225,46 @@ function fromConfig({ path, config }: LoadedConfig) {
       updateReleases: upgrade.updateReleases,
     },
     configCommand: config.configCommand ?? null,
-    notify: notifySettings(config),
+    notify: toNotifySettings(config),
     doctor: config.doctor,
     keys: config.keys,
   };
 }
 
-function notifySettings({ notify }: Config): Settings['notify'] {
+function toNotifySettings({ notify }: Config): Settings['notify'] {
   const { command = null, pause, ...others } = notify;
   const isOff = !notify.bell && notify.desktop === 'off' && command === null;
   return isOff || !(notify.health || notify.questions) ? null : { ...others, command, pause: pause * 1000 };
 }
 
-function chosenContext(flags: Flags, config: Config): ContextChoice | null {
-  if (flags.context !== undefined) return { name: flags.context, by: flags.contextBy ?? '--context' };
+function getRequestedContext(flags: SettingsFlags, config: Config): RequestedContext | null {
+  if (flags.context !== undefined) return { name: flags.context, by: flags.contextOrigin ?? '--context' };
   return config.context === undefined ? null : { name: config.context, by: 'context in config.json' };
 }
 
-function resolveEndpoints(flags: Flags, loaded: LoadedConfig, talosconfig: Talosconfig | null): string[] {
-  const configured = configuredAddresses('endpoints', flags, loaded);
+function resolveEndpoints(flags: SettingsFlags, loaded: LoadedConfig, talosconfig: Talosconfig | null): string[] {
+  const configured = getConfiguredAddresses('endpoints', flags, loaded);
   if (configured) return configured;
   if (!talosconfig) return [];
   if (talosconfig.endpoints.length > 0) {
     return cleanAddresses(talosconfig.endpoints, `endpoints of ${describeContext(talosconfig)}`);
   }
-  const flagsOfIt = quoteForShell(
+  const contextFlags = quoteForShell(
     ['--talosconfig', talosconfig.path, '--context', talosconfig.contextName].map(sanitizeLine),
   );
   throw new AppError(
     'configuration',
     `There are no endpoints in ${describeContext(talosconfig)}.`,
-    `Set the control planes with --endpoints, or permanently: talosctl ${flagsOfIt} config endpoint ADDRESS…`,
+    `Set the control planes with --endpoints, or permanently: talosctl ${contextFlags} config endpoint ADDRESS…`,
   );
 }
 
 function resolveNodeAddresses(
-  flags: Flags,
+  flags: SettingsFlags,
   loaded: LoadedConfig,
   talosconfig: Talosconfig | null,
 ): Pick<Settings, 'nodes' | 'nodesFrom'> {
-  const configured = configuredAddresses('nodes', flags, loaded);
+  const configured = getConfiguredAddresses('nodes', flags, loaded);
   if (configured) return { nodes: configured, nodesFrom: 'configuration' };
   if (!talosconfig || talosconfig.nodes.length === 0) return { nodes: [], nodesFrom: 'none' };
   const nodes = cleanAddresses(talosconfig.nodes, `nodes of ${describeContext(talosconfig)}`);
@@ -269,8 +272,8 @@ function resolveNodeAddresses(
 }
 
 /** Returns the addresses from the command line or else from config.json, or null if neither has any. */
-function configuredAddresses(key: 'nodes' | 'endpoints', flags: Flags, { path, config }: LoadedConfig) {
-  if (flags.ownAddresses) return null;
+function getConfiguredAddresses(key: 'nodes' | 'endpoints', flags: SettingsFlags, { path, config }: LoadedConfig) {
+  if (flags.useTalosconfigAddresses) return null;
   if (flags[key]?.length) return cleanAddresses(flags[key], `--${key}`);
   return config[key] ? cleanAddresses(config[key], `${key} in ${sanitizeLine(path ?? '')}`) : null;
 }
@@ -283,10 +286,10 @@ function describeContext({ contextName, path }: Talosconfig): string {
  * Lists the available contexts, even if none of them is current.
  * @throws AppError `configuration` for an error in config.json, or if a named talosconfig cannot be read
  */
-export async function contextNames(places: Places, flags: Flags): Promise<readonly string[]> {
-  const { config } = await loadConfig(places, flags.config);
+export async function loadContextNames(host: HostEnvironment, flags: SettingsFlags): Promise<readonly string[]> {
+  const { config } = await loadConfig(host, flags.config);
   const { talosconfig, configDirectory } = config;
   const names = { flag: flags.talosconfig, config: talosconfig, configDirectory };
-  const { file } = await findTalosconfig(places, names);
+  const { file } = await findTalosconfig(host, names);
   return (file && parseContextNames(file.text)) ?? [];
 }

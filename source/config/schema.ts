@@ -2,76 +2,81 @@ import * as z from 'zod';
 import { findingNames } from '../domain/finding-kinds.ts';
 import {
   addressPattern,
-  addressRule,
-  contextPattern,
-  contextRule,
+  addressRuleText,
+  contextNamePattern,
+  contextNameRuleText,
   jumpDestinationPattern,
   jumpModes,
 } from './names.ts';
-import { actionNames, listCustomKeyErrors, readKey } from './own-keys.ts';
+import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from './own-keys.ts';
 
 /** `rule` describes the pattern in words, for editors, error messages and the documentation. */
-function matching(pattern: RegExp, rule: string) {
+function buildPatternSchema(pattern: RegExp, rule: string) {
   return z.string().regex(pattern).meta({ title: rule });
 }
 
-const address = z.string().trim().regex(addressPattern).meta({ title: addressRule });
+const addressSchema = z.string().trim().regex(addressPattern).meta({ title: addressRuleText });
 
 /** The program and its arguments are run without a shell. */
-const programWithArguments = z
-  .array(matching(/^[^\u0000]+$/, 'a string (not empty, no NUL characters)'))
+const commandLineSchema = z
+  .array(buildPatternSchema(/^[^\u0000]+$/, 'a string (not empty, no NUL characters)'))
   .min(1)
   .optional();
 
-const path = matching(/^[^\u0000-\u001f\u007f]{1,4096}$/, 'a path (not empty, no control characters)');
+const pathSchema = buildPatternSchema(/^[^\u0000-\u001f\u007f]{1,4096}$/, 'a path (not empty, no control characters)');
 
-function seconds(min: number, max: number, standard: number, meaning: string) {
-  return z.number().min(min).max(max).default(standard).describe(meaning);
+function buildSecondsSchema(min: number, max: number, defaultValue: number, description: string) {
+  return z.number().min(min).max(max).default(defaultValue).describe(description);
 }
 
 const day = 86_400;
 
-const talosctl = z.strictObject({
-  path: path.default('talosctl').describe('The talosctl program: a name to find in PATH, or a path.'),
+const talosctlSchema = z.strictObject({
+  path: pathSchema.default('talosctl').describe('The talosctl program: a name to find in PATH, or a path.'),
   perMinor: z
-    .record(matching(/^[1-9]\d*\.\d+$/, 'a Talos minor version, e.g. "1.12"'), path)
+    .record(buildPatternSchema(/^[1-9]\d*\.\d+$/, 'a Talos minor version, e.g. "1.12"'), pathSchema)
     .default({})
     .describe('The talosctl to use for each Talos minor version, e.g. {"1.12": "~/bin/talosctl-1.12"}.'),
 });
 
-const poll = z.strictObject({
-  machineStatus: seconds(
+const pollSchema = z.strictObject({
+  machineStatus: buildSecondsSchema(
     1,
     day,
     90,
     'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
   ),
-  services: seconds(1, day, 90, 'Seconds between refreshes of the services. Talos events affect it in the same way.'),
-  kubernetes: seconds(
+  services: buildSecondsSchema(
+    1,
+    day,
+    90,
+    'Seconds between refreshes of the services. Talos events affect it in the same way.',
+  ),
+  kubernetes: buildSecondsSchema(
     1,
     day,
     30,
     'Seconds between refreshes of the Ready and cordoned state in Kubernetes. Talos sends no events for these.',
   ),
-  etcd: seconds(
+  etcd: buildSecondsSchema(
     1,
     day,
     30,
     'Seconds between refreshes of etcd status and alarms. The member list is refreshed every tenth time, and when these change.',
   ),
-  resources: seconds(
+  resources: buildSecondsSchema(
     1,
     day,
     90,
     'Seconds between refreshes of CPU and memory usage. Talos itself updates them every 30 seconds.',
   ),
-  inventory: seconds(
+  inventory: buildSecondsSchema(
     1,
     day,
     600,
     'Seconds between refreshes of versions, extensions and members. A reboot triggers an immediate refresh.',
   ),
-  probeTimeout: seconds(
+  probeTimeout: buildSecondsSchema(
     1,
     60,
     5,
@@ -79,7 +84,7 @@ const poll = z.strictObject({
   ),
 });
 
-const logs = z.strictObject({
+const logsSchema = z.strictObject({
   memoryMegabytes: z
     .int()
     .min(1)
@@ -89,41 +94,42 @@ const logs = z.strictObject({
   tailLines: z.int().min(1).max(100_000).default(500).describe('Number of earlier lines shown when a log is opened.'),
 });
 
-const minor = matching(/^[1-9]\d*\.(0|[1-9]\d*)$/, 'a minor version, e.g. "1.13"');
+const minorVersionSchema = buildPatternSchema(/^[1-9]\d*\.(0|[1-9]\d*)$/, 'a minor version, e.g. "1.13"');
 
-const stableVersion = matching(/^v\d+(\.(0|[1-9]\d*)){2}$/, 'a version, e.g. "v1.36.3"');
+const stableVersionSchema = buildPatternSchema(/^v\d+(\.(0|[1-9]\d*)){2}$/, 'a version, e.g. "v1.36.3"');
 
-const release = z
+const releaseSchema = z
   .strictObject({
-    minor: minor.describe('The Talos minor version, e.g. "1.13".'),
-    latest: matching(/^v\d+(\.(0|[1-9]\d*)){2}(-[0-9A-Za-z.-]+)?$/, 'a version of this minor, e.g. "v1.13.9"').describe(
-      'Its latest patch, e.g. "v1.13.9".',
-    ),
-    tagged: matching(/^\d{4}-\d{2}-\d{2}$/, 'a day, e.g. "2026-08-18"')
+    minor: minorVersionSchema.describe('The Talos minor version, e.g. "1.13".'),
+    latest: buildPatternSchema(
+      /^v\d+(\.(0|[1-9]\d*)){2}(-[0-9A-Za-z.-]+)?$/,
+      'a version of this minor, e.g. "v1.13.9"',
+    ).describe('Its latest patch, e.g. "v1.13.9".'),
+    tagged: buildPatternSchema(/^\d{4}-\d{2}-\d{2}$/, 'a day, e.g. "2026-08-18"')
       .exactOptional()
       .describe('The release date of that patch, e.g. "2026-08-18".'),
-    etcd: minor.exactOptional().describe('The etcd minor version that it ships with, e.g. "3.6".'),
-    kubernetes: stableVersion
+    etcd: minorVersionSchema.exactOptional().describe('The etcd minor version that it ships with, e.g. "3.6".'),
+    kubernetes: stableVersionSchema
       .exactOptional()
       .describe('The Kubernetes version it installs by default, e.g. "v1.36.3".'),
     kubernetesRange: z
       .strictObject({
-        oldest: minor.describe('The oldest supported minor version.'),
-        newest: minor.describe('The newest supported minor version.'),
+        oldest: minorVersionSchema.describe('The oldest supported minor version.'),
+        newest: minorVersionSchema.describe('The newest supported minor version.'),
       })
       .exactOptional()
       .describe('The Kubernetes minor versions that it supports, e.g. {"oldest": "1.31", "newest": "1.36"}.'),
-    oldestSource: minor
+    oldestSource: minorVersionSchema
       .exactOptional()
       .describe('The oldest Talos minor version that can be upgraded to it, e.g. "1.11".'),
   })
   .refine(({ minor, latest }) => latest.startsWith(`v${minor}.`), { path: ['latest'] });
 
-const webAddress = (example: string) =>
-  matching(/^https?:\/\/[^\s/?#@]{1,255}(\/[^\s?#@]*)?$/, `an address, e.g. "${example}"`);
+const buildUrlSchema = (example: string) =>
+  buildPatternSchema(/^https?:\/\/[^\s/?#@]{1,255}(\/[^\s?#@]*)?$/, `an address, e.g. "${example}"`);
 
-const upgrade = z.strictObject({
-  to: matching(
+const upgradeSchema = z.strictObject({
+  to: buildPatternSchema(
     /^v?\d+\.(0|[1-9]\d*)(\.(0|[1-9]\d*)(-[0-9A-Za-z.-]+)?)?$/,
     'a Talos version, e.g. "v1.13.9", or a minor, e.g. "1.13"',
   )
@@ -132,13 +138,13 @@ const upgrade = z.strictObject({
       'The Talos version to upgrade to, e.g. "v1.13.9"; a minor alone, e.g. "1.13", means its latest known patch. ' +
         'The flag --to overrides it.',
     ),
-  installerImage: matching(
+  installerImage: buildPatternSchema(
     /^[A-Za-z0-9][A-Za-z0-9._:/@-]{0,510}$/,
     'an image reference, e.g. "factory.talos.dev/metal-installer/ID:v1.13.9"',
   )
     .optional()
     .describe('The installer image to upgrade to. Default: the image that matches what the node runs now.'),
-  gateCommand: programWithArguments.describe(
+  gateCommand: commandLineSchema.describe(
     'A program and its arguments, run between nodes during upgrades, reboots and rollbacks: the next node waits until it exits 0. ' +
       'A list, e.g. ["make", "smoke-test"]. It runs without a shell.',
   ),
@@ -148,13 +154,13 @@ const upgrade = z.strictObject({
     .max(1000)
     .default(20)
     .describe('How many times to retry a failed `gateCommand` before the run is paused.'),
-  soak: seconds(
+  soak: buildSecondsSchema(
     0,
     day,
     0,
     'Seconds to wait between nodes during upgrades, reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
   ),
-  steadyTime: seconds(
+  steadyTime: buildSecondsSchema(
     0,
     600,
     30,
@@ -171,7 +177,7 @@ const upgrade = z.strictObject({
     .default(300)
     .describe('Seconds allowed for draining a node before it goes down (Talos 1.13 and newer).'),
   releases: z
-    .array(release)
+    .array(releaseSchema)
     .min(1)
     .optional()
     .describe(
@@ -179,10 +185,10 @@ const upgrade = z.strictObject({
         '`latest`, and if you know them `tagged`, `etcd`, `kubernetes`, `kubernetesRange` and `oldestSource`. ' +
         '`talos-tui docs upgrade` has an example.',
     ),
-  imageFactory: webAddress('https://factory.talos.dev')
+  imageFactory: buildUrlSchema('https://factory.talos.dev')
     .default('https://factory.talos.dev')
     .describe('The Image Factory that lists Talos releases and extensions, and builds new schematics.'),
-  kubernetesReleases: webAddress('https://dl.k8s.io/release')
+  kubernetesReleases: buildUrlSchema('https://dl.k8s.io/release')
     .optional()
     .describe(
       'Where the latest Kubernetes patches are listed (`stable.txt`). By default dl.k8s.io, or nowhere if you set another `imageFactory`.',
@@ -195,7 +201,7 @@ const upgrade = z.strictObject({
     ),
 });
 
-const notify = z.strictObject({
+const notifySchema = z.strictObject({
   bell: z.boolean().default(false).describe("Ring the terminal's bell."),
   desktop: z
     .enum(['off', 'auto', 'osc9', 'osc777', 'osc99'])
@@ -203,7 +209,7 @@ const notify = z.strictObject({
     .describe(
       'Show a desktop notification through the terminal. `auto` picks the escape sequence that your terminal supports; `talos-tui docs screen` lists them.',
     ),
-  command: programWithArguments.describe(
+  command: commandLineSchema.describe(
     'A program and its arguments to run for each notification. `{text}` is replaced by its text, e.g. ["notify-send", "{text}"]. ' +
       'It runs without a shell, for 10 seconds at most.',
   ),
@@ -212,10 +218,10 @@ const notify = z.strictObject({
     .default(true)
     .describe('Notify when the health of a node or of etcd has changed for more than a few seconds.'),
   questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
-  pause: seconds(0, day, 60, 'The minimum number of seconds between health notifications.'),
+  pause: buildSecondsSchema(0, day, 60, 'The minimum number of seconds between health notifications.'),
 });
 
-const doctor = z.strictObject({
+const doctorSchema = z.strictObject({
   muted: z
     .array(z.enum(findingNames))
     .default([])
@@ -224,32 +230,34 @@ const doctor = z.strictObject({
     ),
 });
 
-const jumpHost = z.strictObject({
-  destination: matching(jumpDestinationPattern, 'a user and a host, e.g. "user@host"').describe(
+const jumpHostSchema = z.strictObject({
+  destination: buildPatternSchema(jumpDestinationPattern, 'a user and a host, e.g. "user@host"').describe(
     'The SSH destination, e.g. "user@host", or a Host from your ssh configuration. Required in jumpHost.',
   ),
   port: z.int().min(1).max(65_535).optional().describe('The port. Default: the one in your ssh configuration.'),
-  talosctlPath: matching(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
+  talosctlPath: buildPatternSchema(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
     .default('talosctl')
     .describe('The talosctl program on the jump host.'),
-  talosconfig: matching(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
+  talosconfig: buildPatternSchema(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
     .optional()
     .describe('The path of a talosconfig on the jump host. Default: use this machine’s talosconfig there.'),
 });
 
-const ownKey = z
+const customKeySchema = z
   .string()
-  .refine((text) => readKey(text) !== null)
+  .refine((text) => parseKeyName(text) !== null)
   .meta({ title: 'a key, e.g. "U", "ctrl+u" or "pageup"' })
-  .transform((text) => readKey(text) ?? text);
+  .transform((text) => parseKeyName(text) ?? text);
 
-const keys = z.partialRecord(z.enum(actionNames), ownKey).superRefine((own, context) => {
-  for (const [name, message] of listCustomKeyErrors(own)) {
-    context.addIssue({ code: 'custom', path: [name], message, params: { isExplained: true } });
-  }
-});
+const keyBindingsSchema = z
+  .partialRecord(z.enum(rebindableActionNames), customKeySchema)
+  .superRefine((customKeys, context) => {
+    for (const [name, message] of listCustomKeyErrors(customKeys)) {
+      context.addIssue({ code: 'custom', path: [name], message, params: { isExplained: true } });
+    }
+  });
 
-const contextMarks = z.strictObject({
+const contextOptionsSchema = z.strictObject({
   production: z
     .boolean()
     .default(false)
@@ -265,33 +273,33 @@ export const configSchema = z
       .optional()
       .describe('The schema of this file, for your editor. It also marks the file as a config.json for talos-tui.'),
     nodes: z
-      .array(address)
+      .array(addressSchema)
       .min(1)
       .optional()
       .describe('The nodes, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.'),
     endpoints: z
-      .array(address)
+      .array(addressSchema)
       .min(1)
       .optional()
       .describe(
         'The control planes that talosctl connects to, as addresses or host names. Not the virtual IP. ' +
           'Default: the endpoints in the talosconfig.',
       ),
-    talosconfig: path
+    talosconfig: pathSchema
       .optional()
       .describe('The path of the talosconfig. The flag --talosconfig and TALOSCONFIG override it.'),
-    context: matching(contextPattern, contextRule)
+    context: buildPatternSchema(contextNamePattern, contextNameRuleText)
       .optional()
       .describe('The talosconfig context to use. Default: its current context.'),
     contexts: z
-      .record(matching(contextPattern, contextRule), contextMarks)
+      .record(buildPatternSchema(contextNamePattern, contextNameRuleText), contextOptionsSchema)
       .default({})
       .describe(
         'Settings for individual contexts, by name, e.g. {"work": {"production": true}}. `production` marks the context in the header, and asks ' +
           'for a name wherever a single key would confirm a change; `readOnly` disables everything that changes it.',
       ),
-    talosctl: talosctl.prefault({}).describe('The talosctl program.'),
-    poll: poll.prefault({}).describe('Refresh intervals, in seconds.'),
+    talosctl: talosctlSchema.prefault({}).describe('The talosctl program.'),
+    poll: pollSchema.prefault({}).describe('Refresh intervals, in seconds.'),
     readOnly: z.boolean().default(false).describe('Disable everything that changes a node or the cluster.'),
     theme: z
       .enum(['auto', 'dark', 'light', 'high-contrast'])
@@ -301,15 +309,15 @@ export const configSchema = z
       .boolean()
       .default(false)
       .describe('Use the mouse: click, scroll and drag. Hold Shift to select text as usual.'),
-    logs: logs.prefault({}).describe('Settings for the log viewer.'),
-    upgrade: upgrade.prefault({}).describe('Upgrades.'),
-    configDirectory: path
+    logs: logsSchema.prefault({}).describe('Settings for the log viewer.'),
+    upgrade: upgradeSchema.prefault({}).describe('Upgrades.'),
+    configDirectory: pathSchema
       .optional()
       .describe(
         'The folder with the machine configurations of the cluster, e.g. "infrastructure/talos". ' +
           'Its file `talosconfig` is used when no other talosconfig is found.',
       ),
-    configCommand: programWithArguments.describe(
+    configCommand: commandLineSchema.describe(
       'A program and its arguments that print the machine configuration of one node, for folders that a tool generates. ' +
         '`{node}` is replaced by its host name, e.g. ["just", "talos", "render-config", "{node}"]. It runs in ' +
         '`configDirectory`, after you have allowed it there, without a shell.',
@@ -324,13 +332,13 @@ export const configSchema = z
         'Which nodes get each patch of a folder, in the order in which the patches are applied: "all", "controlplane", ' +
           '"worker" or a list of host names, e.g. {"~/homelab/talos": {"cni.yaml": "all", "gpu.yaml": ["ryzen"]}}.',
       ),
-    notify: notify.prefault({}).describe('Notifications. Off by default: choose bell, desktop or command.'),
-    doctor: doctor.prefault({}).describe('Settings for talos-tui doctor.'),
-    jumpHost: jumpHost
+    notify: notifySchema.prefault({}).describe('Notifications. Off by default: choose bell, desktop or command.'),
+    doctor: doctorSchema.prefault({}).describe('Settings for talos-tui doctor.'),
+    jumpHost: jumpHostSchema
       .optional()
       .describe('Reach the cluster through this machine, over ssh. The flag --jump overrides it.'),
     jumpHosts: z
-      .record(matching(contextPattern, contextRule), jumpHost)
+      .record(buildPatternSchema(contextNamePattern, contextNameRuleText), jumpHostSchema)
       .default({})
       .describe('Jump hosts for individual contexts, by name, e.g. {"work": {"destination": "user@host"}}.'),
     jumpMode: z
@@ -339,7 +347,7 @@ export const configSchema = z
       .describe(
         'Where talosctl runs: `remote` on the jump host, `forward` on this machine, `auto` on the jump host if it has talosctl.',
       ),
-    keys: keys
+    keys: keyBindingsSchema
       .default({})
       .describe(
         'Custom key bindings for the live view, by action name, e.g. {"upgrade": "U", "refresh": "ctrl+r"}. ' +
@@ -357,7 +365,7 @@ export type Config = z.output<typeof configSchema>;
  * These keys of an untrusted config.json in the working directory still apply, because they do not run a program, name
  * a machine or file, or choose a cluster. Every other key, including any new one, needs trust.
  */
-export const keysWithoutTrust: readonly string[] = [
+export const keysAllowedWithoutTrust: readonly string[] = [
   '$schema',
   'poll',
   'readOnly',

@@ -1,18 +1,18 @@
-import type { TalosconfigSearch } from './find-talosconfig.ts';
+import type { SearchedLocation } from './find-talosconfig.ts';
 import type { Config } from './schema.ts';
 import type { Talosconfig } from './talosconfig.ts';
 
 /** The command-line flags that affect the settings. A flag that was not given is undefined. */
-export interface Flags {
+export interface SettingsFlags {
   readonly config?: string | undefined;
   readonly talosconfig?: string | undefined;
   readonly context?: string | undefined;
   /** Names the origin of `context` for messages, if it is not `--context`. */
-  readonly contextBy?: string | undefined;
+  readonly contextOrigin?: string | undefined;
   readonly nodes?: readonly string[] | undefined;
   readonly endpoints?: readonly string[] | undefined;
   /** If true, the configured nodes and endpoints are ignored, because they belong to another context. */
-  readonly ownAddresses?: boolean | undefined;
+  readonly useTalosconfigAddresses?: boolean | undefined;
   readonly talosctl?: string | undefined;
   readonly readOnly?: boolean | undefined;
   /** The value is "user@host[:port]", or "none" to connect directly. */
@@ -22,7 +22,7 @@ export interface Flags {
   readonly folder?: string | undefined;
 }
 
-export interface JumpSettings {
+export interface JumpHostSettings {
   /** This is "user@host", or a Host from the user's ssh configuration. */
   readonly destination: string;
   /** If this is null, ssh chooses the port. */
@@ -106,7 +106,7 @@ export interface Settings {
   /** This is null if notifications are off. */
   readonly notify: NotifySettings | null;
   readonly doctor: Config['doctor'];
-  readonly jumpHost: JumpSettings | null;
+  readonly jumpHost: JumpHostSettings | null;
   /** The user's custom keys for the live view, by action. */
   readonly keys: Config['keys'];
   /** The roles of the client certificate, e.g. `os:admin`, or null if they are unknown. */
@@ -114,5 +114,5 @@ export interface Settings {
   /** The expiry time of the client certificate in ms since the epoch, or null if it is unknown. */
   readonly certificateNotAfter: number | null;
   /** The locations that were searched for a talosconfig without success, in order. */
-  readonly searched: readonly TalosconfigSearch[];
+  readonly searched: readonly SearchedLocation[];
 }

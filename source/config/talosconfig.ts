@@ -3,9 +3,9 @@ import { parseDocument } from 'yaml';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { checkContextName, didYouMean, showValue } from './names.ts';
+import { checkContextName, findSimilarName, formatValueForMessage } from './names.ts';
 
-interface CertificateFacts {
+interface ClientCertificateInfo {
   /** The subject's organizations are the Talos roles, e.g. `os:admin`. This is null without a readable certificate. */
   readonly roles: string[] | null;
   /** The expiry time in ms since the epoch, or null without a readable certificate. */
@@ -16,12 +16,12 @@ interface CertificateFacts {
  * Parses a talosconfig's `crt`, a base64-encoded PEM certificate (Talos, pkg/machinery/client/config). It may be
  * missing, as Omni signs its calls with another key. A corrupt one is left for talosctl to report.
  */
-export function readCertificate(crt: string | null): CertificateFacts {
+export function parseClientCertificate(crt: string | null): ClientCertificateInfo {
   if (crt === null) return { roles: null, notAfter: null };
   try {
     const certificate = new X509Certificate(Buffer.from(crt, 'base64'));
     const notAfter = Date.parse(certificate.validTo);
-    return { roles: organizations(certificate), notAfter: Number.isNaN(notAfter) ? null : notAfter };
+    return { roles: getSubjectOrganizations(certificate), notAfter: Number.isNaN(notAfter) ? null : notAfter };
   } catch {
     return { roles: null, notAfter: null };
   }
@@ -31,7 +31,7 @@ export function readCertificate(crt: string | null): CertificateFacts {
  * Parses the subject's text, which has lines like "O=os:admin". `toLegacyObject` is avoided, because after it later
  * imports of Node's TLS lack `createSecureContext`, and Kubernetes cannot be reached.
  */
-function organizations({ subject }: X509Certificate): string[] {
+function getSubjectOrganizations({ subject }: X509Certificate): string[] {
   const parts = subject.split(/\n| \+ (?=[\w.]+=)/);
   return parts.flatMap((part) => (part.startsWith('O=') ? [part.slice(2).replaceAll(/\\(.)/g, '$1')] : []));
 }
@@ -57,34 +57,34 @@ export interface Talosconfig {
 }
 
 /** `by` names the origin of the request, e.g. `--context` or `context in config.json`. */
-export interface ContextChoice {
+export interface RequestedContext {
   readonly name: string;
   readonly by: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+type YamlMapping = Readonly<Record<string, unknown>>;
 
 /** A part of the file does not have the shape of a talosconfig. The message is the path of that part. */
-class WrongForm extends Error {}
+class TalosconfigShapeError extends Error {}
 
-function expectMapping(value: unknown, where: string): Fields {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields;
-  throw new WrongForm(where);
+function expectMapping(value: unknown, keyPath: string): YamlMapping {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as YamlMapping;
+  throw new TalosconfigShapeError(keyPath);
 }
 
 /** Numbers are accepted because Go also reads a bare number into a string field, as in `context: 1`. */
-function expectString(value: unknown, where: string): string {
+function expectString(value: unknown, keyPath: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
-  throw new WrongForm(where);
+  throw new TalosconfigShapeError(keyPath);
 }
 
-function expectStringList(value: unknown, where: string): readonly string[] {
-  if (!Array.isArray(value)) throw new WrongForm(where);
-  return value.map((one, index) => expectString(one, `${where}.${index}`));
+function expectStringList(value: unknown, keyPath: string): readonly string[] {
+  if (!Array.isArray(value)) throw new TalosconfigShapeError(keyPath);
+  return value.map((one, index) => expectString(one, `${keyPath}.${index}`));
 }
 
 /** Returns the name of the current context, and the unvalidated content of each context. */
-function readFile(value: unknown) {
+function parseTopLevelFields(value: unknown) {
   const { context, contexts } = expectMapping(value, '');
   return {
     context: expectString(context ?? '', 'context'),
@@ -104,13 +104,13 @@ function computeClusterKey(ca: string): string {
 }
 
 /** The context's private `key` is never read. */
-function readContext(value: unknown, where: string) {
-  const { endpoints, target, nodes, auth, crt, ca } = expectMapping(value ?? {}, where);
+function parseContext(value: unknown, keyPath: string) {
+  const { endpoints, target, nodes, auth, crt, ca } = expectMapping(value ?? {}, keyPath);
   // An old talosconfig has a single `target`, which talosctl adds to the endpoints.
-  const old = expectString(target ?? '', `${where}.target`);
+  const old = expectString(target ?? '', `${keyPath}.target`);
   return {
-    endpoints: [...expectStringList(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
-    nodes: expectStringList(nodes ?? [], `${where}.nodes`),
+    endpoints: [...expectStringList(endpoints ?? [], `${keyPath}.endpoints`), ...(old === '' ? [] : [old])],
+    nodes: expectStringList(nodes ?? [], `${keyPath}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
     ...(typeof auth === 'object' && auth !== null && 'siderov1' in auth && { isOmni: true as const }),
     clusterKey: typeof ca === 'string' && ca !== '' ? computeClusterKey(ca) : null,
@@ -122,14 +122,16 @@ function readContext(value: unknown, where: string) {
  * @throws AppError `configuration` if the file is not YAML, is not a talosconfig, or has no such context. The message
  * quotes nothing from the file except context names.
  */
-export function readTalosconfig(path: string, source: string, choice: ContextChoice | null): Talosconfig {
-  const { context: current, contexts } = checked(path, () => readFile(parseYaml(path, source)));
+export function readTalosconfig(path: string, source: string, choice: RequestedContext | null): Talosconfig {
+  const { context: current, contexts } = withShapeErrorMessage(path, () =>
+    parseTopLevelFields(parseYaml(path, source)),
+  );
   const contextNames = [...contexts.keys()];
   const { name, by } = choice ?? { name: current, by: 'its current context' };
-  if (!contexts.has(name)) throw noSuchContext(path, contextNames, name, by);
+  if (!contexts.has(name)) throw unknownContextError(path, contextNames, name, by);
   checkContextName(name, by);
-  const { crt, ...context } = checked(path, () => readContext(contexts.get(name), `contexts.${name}`));
-  const { roles, notAfter } = readCertificate(crt);
+  const { crt, ...context } = withShapeErrorMessage(path, () => parseContext(contexts.get(name), `contexts.${name}`));
+  const { roles, notAfter } = parseClientCertificate(crt);
   return { path, contextName: name, contextNames, ...context, roles, certificateNotAfter: notAfter };
 }
 
@@ -145,9 +147,9 @@ export function parseContextNames(source: string): readonly string[] | null {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   if (document.errors.length > 0) return null;
   try {
-    return [...readFile(document.toJS() ?? {}).contexts.keys()];
+    return [...parseTopLevelFields(document.toJS() ?? {}).contexts.keys()];
   } catch (error) {
-    if (error instanceof WrongForm) return null;
+    if (error instanceof TalosconfigShapeError) return null;
     throw error;
   }
 }
@@ -155,26 +157,26 @@ export function parseContextNames(source: string): readonly string[] | null {
 function parseYaml(path: string, source: string): unknown {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   const [yamlError] = document.errors;
-  if (yamlError) throw notReadable(path, describeYamlError(source, yamlError));
+  if (yamlError) throw invalidTalosconfigError(path, describeYamlError(source, yamlError));
   try {
     return document.toJS();
   } catch {
-    throw notReadable(path, 'is not valid YAML (its aliases cannot be resolved)');
+    throw invalidTalosconfigError(path, 'is not valid YAML (its aliases cannot be resolved)');
   }
 }
 
 /** Runs `read`, and converts a `TalosconfigShapeError` into an AppError. */
-function checked<T>(path: string, read: () => T): T {
+function withShapeErrorMessage<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (!(error instanceof WrongForm)) throw error;
-    const where = sanitizeLine(error.message);
-    throw notReadable(path, `is not a talosconfig${where ? ` (${where} has the wrong form)` : ''}`);
+    if (!(error instanceof TalosconfigShapeError)) throw error;
+    const keyPath = sanitizeLine(error.message);
+    throw invalidTalosconfigError(path, `is not a talosconfig${keyPath ? ` (${keyPath} has the wrong form)` : ''}`);
   }
 }
 
-function notReadable(path: string, reason: string): AppError {
+function invalidTalosconfigError(path: string, reason: string): AppError {
   return new AppError(
     'configuration',
     `The talosconfig ${sanitizeLine(path)} ${reason}.`,
@@ -182,7 +184,7 @@ function notReadable(path: string, reason: string): AppError {
   );
 }
 
-function noSuchContext(path: string, names: readonly string[], wanted: string, by: string): AppError {
+function unknownContextError(path: string, names: readonly string[], requested: string, by: string): AppError {
   const file = `The talosconfig ${sanitizeLine(path)}`;
   if (names.length === 0) {
     return new AppError(
@@ -191,15 +193,15 @@ function noSuchContext(path: string, names: readonly string[], wanted: string, b
       'Merge one into it with `talosctl config merge FILE`, or use another talosconfig with --talosconfig.',
     );
   }
-  const list = names.map((name) => showValue(name)).join(', ');
+  const list = names.map((name) => formatValueForMessage(name)).join(', ');
   const choose = 'Choose one with --context, or set a default: `talosctl config context NAME`.';
-  if (wanted === '') {
+  if (requested === '') {
     return new AppError('configuration', `${file} has no current context. Its contexts: ${list}.`, choose);
   }
-  const meant = didYouMean(wanted, names);
+  const suggestion = findSimilarName(requested, names);
   return new AppError(
     'configuration',
-    `${file} has no context ${showValue(wanted)} (${by}). Its contexts: ${list}.`,
-    meant === null ? choose : `Did you mean ${showValue(meant)}? ${choose}`,
+    `${file} has no context ${formatValueForMessage(requested)} (${by}). Its contexts: ${list}.`,
+    suggestion === null ? choose : `Did you mean ${formatValueForMessage(suggestion)}? ${choose}`,
   );
 }

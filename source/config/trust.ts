@@ -5,12 +5,12 @@ import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type Places, stateFolder } from './paths.ts';
-import { makePrivateFolder, replaceFile } from './private-file.ts';
+import { getStateFolder, type HostEnvironment } from './paths.ts';
+import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
 import { readConfigurationFile } from './read-file.ts';
 
 /** A file that records what the user trusts in each folder. */
-interface TrustList {
+interface TrustListFile {
   /** The file name within the state folder. */
   readonly file: string;
   /** The name to use in messages, e.g. "list of trusted folders". */
@@ -18,20 +18,24 @@ interface TrustList {
 }
 
 /** `sha256` is the hex digest of the first trusted text, and `others` holds those of any further texts. */
-const entrySchema = z.object({ sha256: z.string(), others: z.array(z.string()).optional() });
+const trustEntrySchema = z.object({ sha256: z.string(), others: z.array(z.string()).optional() });
 
 /** The keys are the real paths of the folders. */
-const listSchema = z.object({ version: z.literal(1), folders: z.record(z.string(), entrySchema) });
+const trustListSchema = z.object({ version: z.literal(1), folders: z.record(z.string(), trustEntrySchema) });
 
-export const trustListPath = (places: Places, { file }: TrustList): string => join(stateFolder(places), file);
+export const getTrustListPath = (host: HostEnvironment, { file }: TrustListFile): string =>
+  join(getStateFolder(host), file);
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** A missing or unreadable list trusts nothing. */
-async function readList(places: Places, list: TrustList): Promise<Map<string, z.infer<typeof entrySchema>>> {
-  const text = await readConfigurationFile(trustListPath(places, list), list.what);
+async function readTrustList(
+  host: HostEnvironment,
+  list: TrustListFile,
+): Promise<Map<string, z.infer<typeof trustEntrySchema>>> {
+  const text = await readConfigurationFile(getTrustListPath(host, list), list.what);
   try {
-    return new Map(Object.entries(listSchema.parse(JSON.parse(text ?? '')).folders));
+    return new Map(Object.entries(trustListSchema.parse(JSON.parse(text ?? '')).folders));
   } catch {
     return new Map();
   }
@@ -39,12 +43,12 @@ async function readList(places: Places, list: TrustList): Promise<Map<string, z.
 
 /** Returns true if all these texts are trusted in the folder, or null if the folder has no entry. */
 async function isTrustedIn(
-  places: Places,
-  list: TrustList,
+  host: HostEnvironment,
+  list: TrustListFile,
   folder: string,
   texts: readonly string[],
 ): Promise<boolean | null> {
-  const folders = await readList(places, list);
+  const folders = await readTrustList(host, list);
   const entry = folders.get(await realpath(folder));
   if (!entry) return null;
   const trusted = [entry.sha256, ...(entry.others ?? [])];
@@ -56,15 +60,20 @@ async function isTrustedIn(
  * by this user.
  * @throws AppError `configuration` if the list cannot be written
  */
-async function trustTexts(places: Places, list: TrustList, folder: string, texts: readonly string[]): Promise<void> {
-  const folders = await readList(places, list);
+async function saveTrustedTexts(
+  host: HostEnvironment,
+  list: TrustListFile,
+  folder: string,
+  texts: readonly string[],
+): Promise<void> {
+  const folders = await readTrustList(host, list);
   const [first = '', ...others] = texts.map(sha256);
   folders.set(await realpath(folder), { sha256: first, ...(others.length > 0 && { others }) });
-  const path = trustListPath(places, list);
+  const path = getTrustListPath(host, list);
   try {
-    await makePrivateFolder(stateFolder(places));
-    const whole = { version: 1, folders: Object.fromEntries(folders) };
-    await replaceFile(path, (file) => file.writeFile(`${JSON.stringify(whole, null, 2)}\n`));
+    await makePrivateFolder(getStateFolder(host));
+    const content = { version: 1, folders: Object.fromEntries(folders) };
+    await replaceFileAtomically(path, (file) => file.writeFile(`${JSON.stringify(content, null, 2)}\n`));
   } catch (error) {
     throw new AppError(
       'configuration',
@@ -75,14 +84,18 @@ async function trustTexts(places: Places, list: TrustList, folder: string, texts
 }
 
 /** `changed` means that the folder's config.json had different content when it was trusted. */
-type Trust = 'trusted' | 'changed' | 'unknown';
+type ConfigTrustStatus = 'trusted' | 'changed' | 'unknown';
 
 /** `$XDG_STATE_HOME/talos-tui/trusted.json` records each trusted folder with a hash of its config.json. */
-export const trustedFolders = { file: 'trusted.json', what: 'list of trusted folders' } as const;
+export const trustedFoldersFile = { file: 'trusted.json', what: 'list of trusted folders' } as const;
 
 /** `text` is the current content of the folder's config.json. */
-export async function trustIn(places: Places, folder: string, text: string): Promise<Trust> {
-  const isTrusted = await isTrustedIn(places, trustedFolders, folder, [text]);
+export async function getConfigTrustStatus(
+  host: HostEnvironment,
+  folder: string,
+  text: string,
+): Promise<ConfigTrustStatus> {
+  const isTrusted = await isTrustedIn(host, trustedFoldersFile, folder, [text]);
   if (isTrusted === null) return 'unknown';
   return isTrusted ? 'trusted' : 'changed';
 }
@@ -91,11 +104,11 @@ export async function trustIn(places: Places, folder: string, text: string): Pro
  * Trusts the current content (`text`) of the folder's config.json. Any change to the file ends the trust.
  * @throws AppError `configuration` if the list cannot be written
  */
-export const addTrust = (places: Places, folder: string, text: string): Promise<void> =>
-  trustTexts(places, trustedFolders, folder, [text]);
+export const trustConfigFile = (host: HostEnvironment, folder: string, text: string): Promise<void> =>
+  saveTrustedTexts(host, trustedFoldersFile, folder, [text]);
 
 /** This file records the command that is allowed to run in each folder. */
-const list = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
+const trustedCommandsFile = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
 
 /** SOPS decryption is trusted per file, so that a file stays allowed if the command lists other files too. */
 function commandToTrustTexts(command: readonly string[]): readonly string[] {
@@ -107,12 +120,15 @@ function commandToTrustTexts(command: readonly string[]): readonly string[] {
 }
 
 /** Returns true if the user has allowed exactly this command in this folder. */
-export const isCommandTrusted = async (places: Places, folder: string, command: readonly string[]): Promise<boolean> =>
-  (await isTrustedIn(places, list, folder, commandToTrustTexts(command))) === true;
+export const isCommandTrusted = async (
+  host: HostEnvironment,
+  folder: string,
+  command: readonly string[],
+): Promise<boolean> => (await isTrustedIn(host, trustedCommandsFile, folder, commandToTrustTexts(command))) === true;
 
 /**
  * Allows the command in this folder, replacing the one that was allowed before.
  * @throws AppError `configuration` if the list cannot be written
  */
-export const trustCommand = (places: Places, folder: string, command: readonly string[]): Promise<void> =>
-  trustTexts(places, list, folder, commandToTrustTexts(command));
+export const trustCommand = (host: HostEnvironment, folder: string, command: readonly string[]): Promise<void> =>
+  saveTrustedTexts(host, trustedCommandsFile, folder, commandToTrustTexts(command));

@@ -38,7 +38,7 @@ interface Known {
   readonly summary: EtcdSummary;
   readonly members: readonly EtcdMember[];
   /** Only the members with a current status are counted. */
-  readonly furthest: number;
+  readonly maxRaftIndex: number;
 }
 
 const getRaftIndex = ({ raftIndex, raftAppliedIndex }: EtcdStatus): number => raftIndex ?? raftAppliedIndex;
@@ -139,7 +139,7 @@ function buildMemberView(
     label,
     status,
     silentSince: getSilentSince(node),
-    lag: fresh && Math.max(0, known.furthest - getRaftIndex(fresh)),
+    lag: fresh && Math.max(0, known.maxRaftIndex - getRaftIndex(fresh)),
     alarms: raised.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm),
     peerHosts: member?.hosts ?? (node ? [toCanonicalHost(node.address)] : []),
     clientHosts: member?.clientHosts ?? [],
@@ -161,7 +161,7 @@ export function memberViews(
 ): readonly MemberView[] {
   const members = lastValue(listed) ?? [];
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
-  const known: Known = { summary, members, furthest: Math.max(0, ...statuses.map(getRaftIndex)) };
+  const known: Known = { summary, members, maxRaftIndex: Math.max(0, ...statuses.map(getRaftIndex)) };
   const views = new Map<string, MemberView>();
   for (const node of nodes) {
     const id = findEtcdMemberId(node, members);

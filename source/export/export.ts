@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expandPath, type Places, stateFolder } from '../config/paths.ts';
-import { createFile, isThere, makePrivateFolder, replaceFile } from '../config/private-file.ts';
-import { clipboardSequence } from '../terminal/clipboard.ts';
-import { describeFileError, shownPath } from '../text/file-words.ts';
+import { expandPath, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import { createFileAtomically, makePrivateFolder, pathExists, replaceFileAtomically } from '../config/private-file.ts';
+import { buildClipboardSequence } from '../terminal/clipboard.ts';
+import { describeFileError, formatDisplayPath } from '../text/file-words.ts';
 import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
 
-const countLines = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
+const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
 /** A problem includes a remedy. A failed save leaves no incomplete file behind. */
 type SaveResult = { readonly sentence: string } | { readonly problem: string };
@@ -15,25 +15,25 @@ type SaveResult = { readonly sentence: string } | { readonly problem: string };
  * Writes the lines to a new file. An existing file is never replaced.
  * @param typed - the path as typed, which may be relative or start with `~/`; surrounding spaces are ignored
  */
-async function saveLines(places: Places, typed: string, lines: ExportedLines): Promise<SaveResult> {
+async function saveLines(places: HostEnvironment, typed: string, lines: ExportedLines): Promise<SaveResult> {
   const name = typed.trim();
   if (name === '') return { problem: 'not saved: type a file name' };
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
-  const shown = shownPath(path, places.homeDirectory);
-  const isTaken = { problem: `not saved, the file already exists: choose a name other than ${shown}` };
+  const displayPath = formatDisplayPath(path, places.homeDirectory);
+  const existsResult = { problem: `not saved, the file already exists: choose a name other than ${displayPath}` };
   try {
     if (name.endsWith('/') || (await isFolder(path))) throw Object.assign(new Error(name), { code: 'EISDIR' });
     // Checking early avoids writing a million lines before reporting the conflict.
-    if (await isThere(path)) return isTaken;
+    if (await pathExists(path)) return existsResult;
     let count = 0;
-    await createFile(path, async (file) => {
+    await createFileAtomically(path, async (file) => {
       count = await writeLines(file, lines);
     });
-    return { sentence: `saved ${countLines(count)} to ${shown}` };
+    return { sentence: `saved ${formatLineCount(count)} to ${displayPath}` };
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return isTaken;
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return existsResult;
     const { why: reason, next } = describeFileError(error);
-    return { problem: `not saved, ${reason}. ${next} (${shown})` };
+    return { problem: `not saved, ${reason}. ${next} (${displayPath})` };
   }
 }
 
@@ -52,28 +52,28 @@ async function isFolder(path: string): Promise<boolean> {
  * @returns a sentence that says which of the two succeeded
  */
 async function copyText(
-  places: Places,
+  places: HostEnvironment,
   text: string,
   write: (sequence: string) => void,
-  what?: string,
+  label?: string,
 ): Promise<string> {
   if (text === '') return 'nothing to copy';
-  const { sequence, note } = clipboardSequence(text, places.environment);
+  const { sequence, note } = buildClipboardSequence(text, places.environment);
   if (sequence !== null) write(sequence);
-  const path = join(stateFolder(places), 'copied.txt');
-  const shown = shownPath(path, places.homeDirectory);
-  const ended = text.endsWith('\n') ? text : `${text}\n`;
-  const count = what ?? countLines(ended.split('\n').length - 1);
+  const path = join(getStateFolder(places), 'copied.txt');
+  const displayPath = formatDisplayPath(path, places.homeDirectory);
+  const content = text.endsWith('\n') ? text : `${text}\n`;
+  const count = label ?? formatLineCount(content.split('\n').length - 1);
   try {
-    await makePrivateFolder(stateFolder(places));
-    await replaceFile(path, (file) => file.writeFile(ended));
+    await makePrivateFolder(getStateFolder(places));
+    await replaceFileAtomically(path, (file) => file.writeFile(content));
   } catch (error) {
     const { why: reason } = describeFileError(error);
-    if (sequence === null) return `${count} not copied: ${note}; not written to ${shown} either: ${reason}`;
-    return `copied ${count} ${note}, but not written to ${shown}: ${reason}`;
+    if (sequence === null) return `${count} not copied: ${note}; not written to ${displayPath} either: ${reason}`;
+    return `copied ${count} ${note}, but not written to ${displayPath}: ${reason}`;
   }
-  if (sequence === null) return `copied ${count} to ${shown} only: ${note}`;
-  return `copied ${count} ${note}; also in ${shown}`;
+  if (sequence === null) return `copied ${count} to ${displayPath} only: ${note}`;
+  return `copied ${count} ${note}; also in ${displayPath}`;
 }
 
 export interface Exporter {
@@ -83,7 +83,7 @@ export interface Exporter {
    * Copies the text to the terminal's clipboard and to a fallback file. Resolves to a sentence that says which of them
    * worked and names what was copied (`label`, or else the number of lines).
    */
-  copy(text: string, what?: string): Promise<string>;
+  copy(text: string, label?: string): Promise<string>;
   /** Writes the lines to a new file, completely or not at all. They are consumed as fast as the disk allows. */
   save(path: string, lines: ExportedLines): Promise<SaveResult>;
   /**
@@ -98,17 +98,17 @@ export interface Exporter {
   close(): Promise<void>;
 }
 
-interface TakeAwayOptions extends OpenerOptions {
+interface ExporterOptions extends OpenerOptions {
   /** Writes an escape sequence to the terminal. The sequence must not move the cursor. */
   readonly write: (sequence: string) => void;
 }
 
-export function createExporter(options: TakeAwayOptions): Exporter {
+export function createExporter(options: ExporterOptions): Exporter {
   const { places, write } = options;
   const opener = createOpener(options);
   return {
-    folder: shownPath(places.workingDirectory, places.homeDirectory),
-    copy: (text, what) => copyText(places, text, write, what),
+    folder: formatDisplayPath(places.workingDirectory, places.homeDirectory),
+    copy: (text, label) => copyText(places, text, write, label),
     save: (path, lines) => saveLines(places, path, lines),
     open: opener.open,
     edit: opener.edit,

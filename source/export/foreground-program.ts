@@ -1,7 +1,7 @@
 // This file starts the user's pager and editor, which share our terminal. talosctl/ starts all other programs.
 import { spawn } from 'node:child_process';
 
-export type ProgramEnd =
+export type ProgramExit =
   | { readonly kind: 'exited'; readonly exitCode: number }
   | { readonly kind: 'killed'; readonly signal: NodeJS.Signals }
   /** `code` is the system error, e.g. ENOENT if the program was not found. */
@@ -9,7 +9,7 @@ export type ProgramEnd =
 
 export interface ForegroundProgram {
   /** This promise never rejects. */
-  readonly ended: Promise<ProgramEnd>;
+  readonly ended: Promise<ProgramExit>;
   /** Stops the program, by force after half a second, and resolves once it has exited. */
   end(): Promise<void>;
 }
@@ -21,11 +21,11 @@ export type StartProgram = (
 ) => ForegroundProgram;
 
 /** This must be shorter than the 1 s that the shutdown allows the screen. */
-const killAfterMs = 500;
+const forceKillDelayMs = 500;
 
 /** The program runs in our process group, so that Ctrl+Z and the shell's `fg` apply to both processes. */
-export const startForeground: StartProgram = ([file = '', ...args], environment) => {
-  const { promise: ended, resolve } = Promise.withResolvers<ProgramEnd>();
+export const startForegroundProgram: StartProgram = ([file = '', ...args], environment) => {
+  const { promise: ended, resolve } = Promise.withResolvers<ProgramExit>();
   const fail = (error: unknown): void =>
     resolve({ kind: 'not started', code: (error as NodeJS.ErrnoException).code ?? String(error) });
   let kill = (_signal: NodeJS.Signals): void => {};
@@ -45,7 +45,7 @@ export const startForeground: StartProgram = ([file = '', ...args], environment)
     ended,
     async end() {
       kill('SIGTERM');
-      const timer = setTimeout(() => kill('SIGKILL'), killAfterMs);
+      const timer = setTimeout(() => kill('SIGKILL'), forceKillDelayMs);
       await ended;
       clearTimeout(timer);
     },

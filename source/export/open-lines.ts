@@ -1,14 +1,14 @@
 import { type FileHandle, mkdtemp, open, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { Places } from '../config/paths.ts';
+import type { HostEnvironment } from '../config/paths.ts';
 import { describeFileError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { ForegroundProgram, ProgramEnd, StartProgram } from './foreground-program.ts';
+import type { ForegroundProgram, ProgramExit, StartProgram } from './foreground-program.ts';
 
 export type ExportedLines = Iterable<string> | AsyncIterable<string>;
 
 /** A batch is small enough that joining it does not delay a key press. */
-const batchLength = 65_536;
+const batchSizeChars = 65_536;
 
 /**
  * Writes each line with a line feed, and fetches the next batch only once the last one has been written.
@@ -27,16 +27,16 @@ export async function writeLines(file: FileHandle, lines: ExportedLines): Promis
     batch.push(line, '\n');
     count += 1;
     length += line.length + 1;
-    if (length >= batchLength) await flush();
+    if (length >= batchSizeChars) await flush();
   }
   await flush();
   return count;
 }
 
 /** Matches a quoted or unquoted run of characters. The last alternative matches an unclosed quote. */
-const part = /'[^']*'|"[^"]*"|[^\s'"]+|['"]/;
-const shellWordPattern = new RegExp(`(?:${part.source})+`, 'g');
-const parts = new RegExp(part.source, 'g');
+const wordSegmentPattern = /'[^']*'|"[^"]*"|[^\s'"]+|['"]/;
+const shellWordPattern = new RegExp(`(?:${wordSegmentPattern.source})+`, 'g');
+const allSegmentsPattern = new RegExp(wordSegmentPattern.source, 'g');
 
 /**
  * Splits the value of $PAGER or $EDITOR into words at spaces, honouring '…' and "…". No shell is involved, so
@@ -44,7 +44,7 @@ const parts = new RegExp(part.source, 'g');
  */
 export function splitCommand(text: string): readonly string[] | null {
   const words = text.match(shellWordPattern) ?? [];
-  const segments = words.map((each) => each.match(parts) ?? []);
+  const segments = words.map((each) => each.match(allSegmentsPattern) ?? []);
   if (segments.flat().some((segment) => segment === "'" || segment === '"')) return null;
   return segments.map((each) => each.map((segment) => segment.replace(/^(['"])(.*)\1$/s, '$2')).join(''));
 }
@@ -58,7 +58,7 @@ const isFile = (path: string): Promise<boolean> =>
 export type ProgramKind = 'pager' | 'editor';
 
 export interface OpenerOptions {
-  readonly places: Places;
+  readonly places: HostEnvironment;
   /** This is normally `os.tmpdir()`. */
   readonly temporaryFolder: string;
   /** Releases the terminal while the callback runs. The callback is skipped if another program has the terminal. */
@@ -68,34 +68,34 @@ export interface OpenerOptions {
 
 interface Opener {
   /** Resolves to an error message, or to null on success. */
-  open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
+  open(program: ProgramKind, lines: ExportedLines, title: string, startLine: () => number): Promise<string | null>;
   /** Opens one of the user's files in the editor at this line. Resolves to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;
   /** Stops the running program and deletes its file. */
   close(): Promise<void>;
 }
 
-interface Choice {
+interface ProgramLookup {
   /** The first of these environment variables that is set wins. */
   readonly variables: readonly string[];
   /** If no variable is set, the first of these programs that is installed is used. */
   readonly standard: readonly string[];
 }
 
-const choices: Readonly<Record<ProgramKind, Choice>> = {
+const lookupByProgramKind: Readonly<Record<ProgramKind, ProgramLookup>> = {
   pager: { variables: ['PAGER'], standard: ['less', 'more'] },
   editor: { variables: ['VISUAL', 'EDITOR'], standard: ['vi', 'nano'] },
 };
 
 /** The commands are tried in order. `variable` is the environment variable that they came from, if any. */
-interface Wanted {
+interface CommandCandidates {
   readonly variable: string | null;
   readonly commands: readonly (readonly string[])[];
 }
 
 const maxTitleLength = 60;
 
-const isBusy = 'another program is already opening';
+const busyMessage = 'another program is already opening';
 
 /** Opens lines in the user's pager or editor through a temporary file. Only one program runs at a time. */
 export function createOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
@@ -104,7 +104,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   let folder: string | null = null;
   let running: ForegroundProgram | null = null;
 
-  const run = async (command: readonly string[]): Promise<ProgramEnd> => {
+  const run = async (command: readonly string[]): Promise<ProgramExit> => {
     running = start(command, places.environment);
     const end = await running.ended;
     running = null;
@@ -112,20 +112,20 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   };
 
   /** Runs the first command that is installed. */
-  const runFirst = async (program: ProgramKind, wanted: Wanted, path: string, at: number) => {
+  const runFirst = async (program: ProgramKind, candidates: CommandCandidates, path: string, startLine: number) => {
     let problem: string | null = null;
-    for (const command of wanted.commands) {
+    for (const command of candidates.commands) {
       if (isClosed) return null;
-      const end = await run([...command, ...fileArguments(command[0] ?? '', path, at)]);
-      problem = describeProgramFailure(end, program, wanted, command[0] ?? '');
-      if (!isMissing(end)) break;
+      const end = await run([...command, ...buildFileArguments(command[0] ?? '', path, startLine)]);
+      problem = describeProgramFailure(end, program, candidates, command[0] ?? '');
+      if (!isProgramMissing(end)) break;
     }
     return isClosed ? null : problem;
   };
 
   const write = async (lines: ExportedLines, title: string): Promise<string> => {
     folder = await mkdtemp(join(temporaryFolder, 'talos-tui-'));
-    const path = join(folder, fileName(title));
+    const path = join(folder, toSafeFileName(title));
     const file = await open(path, 'wx', 0o600);
     try {
       await writeLines(file, lines);
@@ -140,20 +140,25 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     folder = null;
   };
 
-  const handOverTo = async (program: ProgramKind, wanted: Wanted, path: string, at: () => number) => {
-    let problem: string | null = isBusy;
+  const handOverTo = async (
+    program: ProgramKind,
+    candidates: CommandCandidates,
+    path: string,
+    startLine: () => number,
+  ) => {
+    let problem: string | null = busyMessage;
     await handOver(async () => {
-      problem = await runFirst(program, wanted, path, at());
+      problem = await runFirst(program, candidates, path, startLine());
     });
     return problem;
   };
 
-  const openWanted = async (
+  const writeAndOpen = async (
     program: ProgramKind,
-    wanted: Wanted,
+    candidates: CommandCandidates,
     lines: ExportedLines,
     title: string,
-    at: () => number,
+    startLine: () => number,
   ) => {
     let path: string;
     try {
@@ -163,16 +168,19 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
       if (isClosed) return null;
       return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).why}`;
     }
-    return handOverTo(program, wanted, path, at);
+    return handOverTo(program, candidates, path, startLine);
   };
 
-  const alone = async (program: ProgramKind, openIt: (wanted: Wanted) => Promise<string | null>) => {
-    const wanted = resolveCommands(choices[program], places.environment);
-    if (typeof wanted === 'string') return wanted;
-    if (isOpening) return isBusy;
+  const runExclusive = async (
+    program: ProgramKind,
+    openIt: (candidates: CommandCandidates) => Promise<string | null>,
+  ) => {
+    const candidates = resolveCommands(lookupByProgramKind[program], places.environment);
+    if (typeof candidates === 'string') return candidates;
+    if (isOpening) return busyMessage;
     isOpening = true;
     try {
-      return await openIt(wanted);
+      return await openIt(candidates);
     } finally {
       await removeFolder();
       isOpening = false;
@@ -180,11 +188,12 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   };
 
   return {
-    open: (program, lines, title, at) => alone(program, (wanted) => openWanted(program, wanted, lines, title, at)),
+    open: (program, lines, title, startLine) =>
+      runExclusive(program, (candidates) => writeAndOpen(program, candidates, lines, title, startLine)),
     async edit(path, line) {
       // An editor would create the file if it is missing.
       if (!(await isFile(path))) return `not opened: ${sanitizeLine(path)} does not exist`;
-      return alone('editor', (wanted) => handOverTo('editor', wanted, path, () => line));
+      return runExclusive('editor', (candidates) => handOverTo('editor', candidates, path, () => line));
     },
     async close() {
       isClosed = true;
@@ -195,10 +204,23 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
 }
 
 /** These programs accept `+NUMBER` as the line to start at. */
-const placing = new Set(['less', 'more', 'most', 'vi', 'vim', 'nvim', 'view', 'nano', 'emacs', 'kak', 'joe', 'micro']);
+const plusLinePrograms = new Set([
+  'less',
+  'more',
+  'most',
+  'vi',
+  'vim',
+  'nvim',
+  'view',
+  'nano',
+  'emacs',
+  'kak',
+  'joe',
+  'micro',
+]);
 
 /** These programs accept `FILE:NUMBER`. Some need a flag before it. */
-const placingBehind: Readonly<Record<string, readonly string[]>> = {
+const colonLineFlagsByProgram: Readonly<Record<string, readonly string[]>> = {
   hx: [],
   helix: [],
   subl: [],
@@ -208,47 +230,50 @@ const placingBehind: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns the arguments that open the file, at the given line if the program supports that. */
-function fileArguments(command: string, path: string, at: number): readonly string[] {
+function buildFileArguments(command: string, path: string, startLine: number): readonly string[] {
   const name = basename(command);
-  if (at <= 1) return [path];
-  if (placing.has(name)) return [`+${at}`, path];
-  const before = placingBehind[name];
-  return before ? [...before, `${path}:${at}`] : [path];
+  if (startLine <= 1) return [path];
+  if (plusLinePrograms.has(name)) return [`+${startLine}`, path];
+  const before = colonLineFlagsByProgram[name];
+  return before ? [...before, `${path}:${startLine}`] : [path];
 }
 
 /** Returns an error message instead if the variable's value cannot be parsed. */
-function resolveCommands(choice: Choice, environment: Places['environment']): Wanted | string {
-  for (const variable of choice.variables) {
+function resolveCommands(
+  lookup: ProgramLookup,
+  environment: HostEnvironment['environment'],
+): CommandCandidates | string {
+  for (const variable of lookup.variables) {
     const text = environment[variable] ?? '';
     const command = splitCommand(text);
     if (command === null) return `$${variable} has an unclosed quote: ${sanitizeLine(text)}`;
     if (command.length > 0) return { variable, commands: [command] };
   }
-  return { variable: null, commands: choice.standard.map((name) => [name]) };
+  return { variable: null, commands: lookup.standard.map((name) => [name]) };
 }
 
-function isMissing(end: ProgramEnd): boolean {
+function isProgramMissing(end: ProgramExit): boolean {
   return end.kind === 'not started' && end.code === 'ENOENT';
 }
 
 function describeProgramFailure(
-  end: ProgramEnd,
+  end: ProgramExit,
   program: ProgramKind,
-  { variable, commands }: Wanted,
+  { variable, commands }: CommandCandidates,
   command: string,
 ) {
   const name = sanitizeLine(command);
   if (end.kind === 'exited') return end.exitCode === 0 ? null : `${name} exited with code ${end.exitCode}`;
   if (end.kind === 'killed') return `${name} was stopped by ${end.signal}`;
-  const of = variable === null ? '' : ` ($${variable})`;
-  if (!isMissing(end)) return `${name}${of} could not be started: ${end.code}`;
-  if (variable !== null) return `program not found: ${name}${of}`;
+  const variableSuffix = variable === null ? '' : ` ($${variable})`;
+  if (!isProgramMissing(end)) return `${name}${variableSuffix} could not be started: ${end.code}`;
+  if (variable !== null) return `program not found: ${name}${variableSuffix}`;
   const names = commands.flat().join(' nor ');
-  return `found neither ${names}: set $${choices[program].variables[0]} to your ${program}`;
+  return `found neither ${names}: set $${lookupByProgramKind[program].variables[0]} to your ${program}`;
 }
 
 /** Some pagers pass the name to a shell ($LESSOPEN), so it must not contain special characters. */
-function fileName(title: string): string {
+function toSafeFileName(title: string): string {
   const plain = title.replace(/[^A-Za-z0-9._]+/g, '-').slice(0, maxTitleLength);
   return `${plain.replace(/^[-.]+|[-.]+$/g, '') || 'log'}.log`;
 }

@@ -9,12 +9,12 @@ import { valueAt } from '../domain/drift/facts-of.ts';
 import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Member } from '../domain/kubernetes-nodes.ts';
-import type { Client } from '../talosctl/client.ts';
-import { documentsText } from '../talosctl/parse/configuration-documents.ts';
-import type { Via } from '../talosctl/reading.ts';
-import { writtenContract } from './deploy-files.ts';
-import { givenBy } from './given.ts';
-import { configuredClusterId } from './joining-secrets.ts';
+import type { TalosClient } from '../talosctl/client.ts';
+import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
+import type { RequestOptions } from '../talosctl/reading.ts';
+import { readFolderContract } from './deploy-files.ts';
+import { getGenConfigInputs } from './given.ts';
+import { getConfiguredClusterId } from './joining-secrets.ts';
 
 /** Describes the talosconfig's cluster, as reported by one of its control planes. */
 export interface DiscoveredCluster extends JoinedCluster {
@@ -22,17 +22,17 @@ export interface DiscoveredCluster extends JoinedCluster {
   readonly configuration: string;
 }
 
-const timeoutMs = 10_000;
+const requestTimeoutMs = 10_000;
 
 /** Returns true if the folder holds the secrets of another cluster. */
-function isForeign(folder: string, documents: readonly ConfigurationDocument[]): boolean {
+function isFolderOfOtherCluster(folder: string, documents: readonly ConfigurationDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
   if (!existsSync(file)) return false;
   const secrets = parse(readFileSync(file, 'utf8')) as {
     readonly cluster?: { readonly id?: unknown };
     readonly certs?: { readonly os?: { readonly crt?: unknown } };
   } | null;
-  const id = configuredClusterId(documents);
+  const id = getConfiguredClusterId(documents);
   // The cluster ID is preferred because it survives a CA rotation. Without one, the Talos CA identifies the cluster.
   const [own, theirs] = id
     ? [secrets?.cluster?.id, id]
@@ -46,37 +46,37 @@ function isForeign(folder: string, documents: readonly ConfigurationDocument[]):
  * Lists the names that a new machine must not use. Discovery lists a machine for half an hour after it is gone, so a
  * control plane that has left etcd and does not respond is ignored, and its successor may reuse the name.
  */
-async function takenNames(
-  client: Client,
+async function listTakenHostnames(
+  client: TalosClient,
   listed: readonly Member[],
   members: readonly EtcdMember[],
-  via: Via,
+  via: RequestOptions,
 ): Promise<readonly string[]> {
-  const left = listed.filter(
+  const removed = listed.filter(
     ({ role, hostname }) => role === 'controlplane' && !members.some((one) => one.hostname === hostname),
   );
-  const addresses = left.flatMap((one) => one.addresses.slice(0, 1));
-  const answers = addresses.length === 0 ? null : await client.readFact('version', addresses, via);
+  const addresses = removed.flatMap((one) => one.addresses.slice(0, 1));
+  const responses = addresses.length === 0 ? null : await client.readFact('version', addresses, via);
   const isGone = (one: Member): boolean =>
-    left.includes(one) && !one.addresses.some((address) => answers?.values.has(address));
+    removed.includes(one) && !one.addresses.some((address) => responses?.values.has(address));
   return listed.filter((one) => !isGone(one)).map(({ hostname }) => hostname);
 }
 
 /** Returns null if the node is not a control plane or reports too little. */
 async function readClusterInfo(
-  client: Client,
+  client: TalosClient,
   node: string,
   documents: readonly ConfigurationDocument[],
   folder: string,
-  via: Via,
+  via: RequestOptions,
 ): Promise<DiscoveredCluster | null> {
   const talos = (await client.readFact('version', [node], via)).values.get(node)?.talosVersion;
   const nodes = (await client.readMembers(node, via)).values.get(node) ?? [];
   const members = (await client.readEtcdMembers(node, via)).values.get(node);
-  const given = givenBy({ documents, talos: talos ?? null, kubernetes: null });
+  const given = getGenConfigInputs({ documents, talos: talos ?? null, kubernetes: null });
   if (!talos || !members || 'missing' in given) return null;
   // Patches must have the same form as the configuration that they are merged into.
-  const contract = (await writtenContract(folder)) ?? given.talosVersion;
+  const contract = (await readFolderContract(folder)) ?? given.talosVersion;
   return {
     name: given.clusterName,
     endpoint: given.endpoint,
@@ -85,14 +85,14 @@ async function readClusterInfo(
     talos,
     kubernetes: given.kubernetesVersion,
     controlPlanes: members.length,
-    nodes: await takenNames(client, nodes, members, via),
+    nodes: await listTakenHostnames(client, nodes, members, via),
     isInFolder: existsSync(path.join(folder, 'secrets.yaml')),
-    configuration: documentsText(documents.map(({ value }) => value)),
+    configuration: stringifyDocuments(documents.map(({ value }) => value)),
   };
 }
 
 /** Yields the configuration of each node that responds, endpoint first. A load balancer only leads to other nodes. */
-async function* configurationsBehind(client: Client, nodes: readonly string[], via: Via) {
+async function* readNodeConfigurations(client: TalosClient, nodes: readonly string[], via: RequestOptions) {
   const itself = toCanonicalHost(via.endpoint);
   for (const node of new Set([itself, ...nodes])) {
     const { values, endpointFailure } = await client.readConfigurations([node], via);
@@ -105,14 +105,14 @@ async function* configurationsBehind(client: Client, nodes: readonly string[], v
 
 /** Returns null if no control plane responds or the folder belongs to another cluster. */
 export async function findCluster(
-  client: Client,
+  client: TalosClient,
   { endpoints, nodes }: { readonly endpoints: readonly string[]; readonly nodes: readonly string[] },
   folder: string,
 ): Promise<DiscoveredCluster | null> {
   for (const endpoint of endpoints) {
-    const via = { endpoint, timeoutMs };
-    for await (const [node, documents] of configurationsBehind(client, nodes, via)) {
-      if (isForeign(folder, documents)) return null;
+    const via = { endpoint, timeoutMs: requestTimeoutMs };
+    for await (const [node, documents] of readNodeConfigurations(client, nodes, via)) {
+      if (isFolderOfOtherCluster(folder, documents)) return null;
       const cluster = await readClusterInfo(client, node, documents, folder, via);
       if (cluster) return cluster;
     }

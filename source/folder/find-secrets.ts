@@ -1,59 +1,61 @@
 import path from 'node:path';
 import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
-import { findFolder } from './find-folder.ts';
-import { type GoodFile, type ListedFile, listFiles } from './list-files.ts';
-import { isEncrypted, plainFolder } from './plain.ts';
-import { createFileReader, isGood, type ReadFile } from './read-files.ts';
-import { hasSignature } from './sops.ts';
-import { type PlainFolder, valuesFile } from './written-values.ts';
+import { findConfigFolder } from './find-folder.ts';
+import { type ListedFile, listFiles, type ParsedFile } from './list-files.ts';
+import { hasEncryptedSecrets, parsePatchFolder } from './plain.ts';
+import { createFileReader, type FileReadResult, isParsedFile } from './read-files.ts';
+import { hasSopsMetadata } from './sops.ts';
+import { clusterValuesFileName, type PatchFolder } from './written-values.ts';
 
-const plainText = (value: unknown): string | null =>
+const toUnencryptedText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;
 
-const isControlPlane = ({ documents }: GoodFile): boolean => getConfigurationFacts(documents).role === 'controlplane';
+const isControlPlaneConfig = ({ documents }: ParsedFile): boolean =>
+  getConfigurationFacts(documents).role === 'controlplane';
 
 /** A complete control plane configuration has all of the cluster's secrets, but one made for display has no keys. */
-const hasKeys = ({ documents }: GoodFile): boolean => Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
+const hasCaKey = ({ documents }: ParsedFile): boolean =>
+  Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
 
-function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
-  const all = files.filter(isGood).filter(isControlPlane);
-  const found = all.find(hasKeys);
+function secretsFromConfigs(files: readonly FileReadResult[]): SecretsFile | null {
+  const all = files.filter(isParsedFile).filter(isControlPlaneConfig);
+  const found = all.find(hasCaKey);
   if (!found) return null;
   const { path, documents } = found;
-  const written = (...steps: readonly string[]): unknown => valueAt(documents, 'v1alpha1', ...steps);
+  const getValue = (...steps: readonly string[]): unknown => valueAt(documents, 'v1alpha1', ...steps);
   const own = all.flatMap((one) => getConfigurationFacts(one.documents).addresses);
   return {
     path,
-    isEncrypted: hasSignature(documents),
+    isEncrypted: hasSopsMetadata(documents),
     isConfiguration: true,
-    authority: plainText(written('machine', 'ca', 'crt')),
-    clusterName: plainText(written('cluster', 'clusterName')),
+    authority: toUnencryptedText(getValue('machine', 'ca', 'crt')),
+    clusterName: toUnencryptedText(getValue('cluster', 'clusterName')),
     // The Kubernetes endpoint is not used: a virtual IP vanishes without etcd quorum, and a load balancer may serve
     // only port 6443.
     addresses: [...new Set(own)],
   };
 }
 
-function fromSecrets(folder: PlainFolder): SecretsFile {
-  const { secrets, written } = folder;
+function secretsFromBundle(folder: PatchFolder): SecretsFile {
+  const { secrets, written: getValue } = folder;
   const certificates = secrets.documents.map(({ value }) =>
-    plainText((value.certs as { readonly os?: { readonly crt?: unknown } } | undefined)?.os?.crt),
+    toUnencryptedText((value.certs as { readonly os?: { readonly crt?: unknown } } | undefined)?.os?.crt),
   );
   return {
     path: secrets.path,
-    isEncrypted: isEncrypted(folder),
+    isEncrypted: hasEncryptedSecrets(folder),
     isConfiguration: false,
     authority: certificates.find((one) => one !== null) ?? null,
-    clusterName: written.clusterName ?? null,
+    clusterName: getValue.clusterName ?? null,
     addresses: [],
   };
 }
 
 async function readSecrets(folder: string, list: readonly ListedFile[]): Promise<SecretsFile | null> {
   const files = await createFileReader()(list, new AbortController().signal);
-  const plain = plainFolder(folder, files);
-  return plain && plain.secrets.problem === undefined ? fromSecrets(plain) : fromConfigurations(files);
+  const plain = parsePatchFolder(folder, files);
+  return plain && plain.secrets.problem === undefined ? secretsFromBundle(plain) : secretsFromConfigs(files);
 }
 
 /**
@@ -67,9 +69,9 @@ export async function findSecrets(folder: string, levels = 2): Promise<SecretsFi
 }
 
 /** Reads the secrets from one file, along with the cluster details in its folder. */
-export async function secretsIn(file: string): Promise<SecretsFile | null> {
+export async function readSecretsFile(file: string): Promise<SecretsFile | null> {
   const folder = path.dirname(file);
-  const names = [...new Set([path.basename(file), valuesFile])];
+  const names = [...new Set([path.basename(file), clusterValuesFileName])];
   return readSecrets(
     folder,
     names.map((name) => ({ file: name, path: path.join(folder, name) })),
@@ -77,9 +79,9 @@ export async function secretsIn(file: string): Promise<SecretsFile | null> {
 }
 
 /** Searches the common configuration folders for secrets, from the working directory upwards. */
-export async function findSecretsFrom(workingDirectory: string): Promise<SecretsFile | null> {
+export async function findSecretsUpwards(workingDirectory: string): Promise<SecretsFile | null> {
   const found = new Map<string, SecretsFile>();
-  const folder = await findFolder(workingDirectory, async (one, levels) => {
+  const folder = await findConfigFolder(workingDirectory, async (one, levels) => {
     const secrets = await findSecrets(one, levels);
     if (secrets) found.set(one, secrets);
     return secrets !== null;

@@ -5,12 +5,12 @@ import type { LeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
 import { getMinorVersion } from '../domain/minors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Given, NodeConfigReport, WrittenValues } from './running.ts';
-import type { PlainFolder } from './written-values.ts';
+import type { ClusterValues, GenConfigInputs, NodeConfigReport } from './running.ts';
+import type { PatchFolder } from './written-values.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-const feature =
+const hasFeature =
   (...path: readonly string[]) =>
   (documents: Documents): boolean =>
     valueAt(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
@@ -19,17 +19,17 @@ const feature =
  * Each entry is the first Talos 1.x minor for which `gen config` writes a setting, newest first
  * (pkg/machinery/config/contract.go). The minors between two entries have the same defaults.
  */
-const marks: readonly (readonly [minor: number, isWritten: (documents: Documents) => boolean])[] = [
+const contractMarkers: readonly (readonly [minor: number, isWritten: (documents: Documents) => boolean])[] = [
   [14, (documents) => documents.some(({ kind }) => kind === 'KubeClusterConfig')],
-  [12, (documents) => !feature('rbac')(documents)],
-  [8, feature('hostDNS', 'forwardKubeDNSToHost')],
-  [7, feature('hostDNS')],
-  [6, feature('kubePrism')],
-  [5, feature('diskQuotaSupport')],
-  [3, feature('apidCheckExtKeyUsage')],
-  [2, feature('stableHostname')],
+  [12, (documents) => !hasFeature('rbac')(documents)],
+  [8, hasFeature('hostDNS', 'forwardKubeDNSToHost')],
+  [7, hasFeature('hostDNS')],
+  [6, hasFeature('kubePrism')],
+  [5, hasFeature('diskQuotaSupport')],
+  [3, hasFeature('apidCheckExtKeyUsage')],
+  [2, hasFeature('stableHostname')],
 ];
-const oldest = 1;
+const oldestContractMinor = 1;
 
 /**
  * Returns the Talos version whose defaults this configuration has, as `gen config --talos-version` takes it. An upgrade
@@ -37,17 +37,17 @@ const oldest = 1;
  * @param running - the node's version, which is returned if it has the same defaults
  */
 export function detectContract(documents: Documents, running: string | null): string {
-  const at = marks.findIndex(([, isWritten]) => isWritten(documents));
-  const first = marks[at]?.[0] ?? oldest;
-  const next = (at === -1 ? marks.at(-1) : marks[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
+  const at = contractMarkers.findIndex(([, isWritten]) => isWritten(documents));
+  const first = contractMarkers[at]?.[0] ?? oldestContractMinor;
+  const next = (at === -1 ? contractMarkers.at(-1) : contractMarkers[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
   const minor = Number(running === null ? null : getMinorVersion(running)?.split('.')[1]);
   if (running !== null && minor >= first && minor < next) return running;
   return `v1.${next === Number.POSITIVE_INFINITY ? first : next - 1}`;
 }
 
 /** Warns if the version in `cluster.yaml` is newer than the cluster's, as `gen config` would use other defaults. */
-export function contractNotes(
-  { written: { talosVersion }, valuesFile }: Pick<PlainFolder, 'written' | 'valuesFile'>,
+export function newerContractNotes(
+  { written: { talosVersion }, valuesFile }: Pick<PatchFolder, 'written' | 'valuesFile'>,
   onNode: Documents,
 ): readonly FolderNote[] {
   if (!talosVersion || !valuesFile) return [];
@@ -64,23 +64,27 @@ export function contractNotes(
   ];
 }
 
-function textAt(documents: Documents, ...places: readonly (readonly [string, ...string[]])[]): string | null {
-  const values = places.map(([kind, ...path]) => valueAt(documents, kind, ...path));
+function findFirstString(documents: Documents, ...paths: readonly (readonly [string, ...string[]])[]): string | null {
+  const values = paths.map(([kind, ...path]) => valueAt(documents, kind, ...path));
   return values.find((value): value is string => typeof value === 'string' && value !== '') ?? null;
 }
 
-const clusterName = (documents: Documents): string | null =>
-  textAt(documents, ['v1alpha1', 'cluster', 'clusterName'], ['KubeClusterConfig', 'clusterName']);
+const getClusterName = (documents: Documents): string | null =>
+  findFirstString(documents, ['v1alpha1', 'cluster', 'clusterName'], ['KubeClusterConfig', 'clusterName']);
 
-const endpoint = (documents: Documents): string | null =>
-  textAt(documents, ['v1alpha1', 'cluster', 'controlPlane', 'endpoint'], ['KubeClusterConfig', 'endpoint']);
+const getClusterEndpoint = (documents: Documents): string | null =>
+  findFirstString(documents, ['v1alpha1', 'cluster', 'controlPlane', 'endpoint'], ['KubeClusterConfig', 'endpoint']);
 
 /** Returns a `missing` message instead if the node does not report one of the values. */
-export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Given | { readonly missing: string } {
+export function getGenConfigInputs({
+  documents,
+  talos,
+  kubernetes,
+}: NodeConfigReport): GenConfigInputs | { readonly missing: string } {
   const { kubeletImage, installImage } = getConfigurationFacts(documents);
   const values = {
-    clusterName: clusterName(documents),
-    endpoint: endpoint(documents),
+    clusterName: getClusterName(documents),
+    endpoint: getClusterEndpoint(documents),
     talosVersion: detectContract(documents, talos),
     kubernetesVersion: (kubeletImage === null ? null : parseImage(kubeletImage)?.tag) ?? kubernetes,
     // This is only a placeholder, because each node keeps its own installer image.
@@ -94,10 +98,10 @@ export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Giv
 }
 
 /** The folder's own values take precedence, so that an upgraded node shows up as a difference. */
-export function withWritten(
-  reported: Given | { readonly missing: string },
-  { clusterName, endpoint, talosVersion, kubernetesVersion }: WrittenValues,
-): Given | { readonly missing: string } {
+export function withFolderValues(
+  reported: GenConfigInputs | { readonly missing: string },
+  { clusterName, endpoint, talosVersion, kubernetesVersion }: ClusterValues,
+): GenConfigInputs | { readonly missing: string } {
   if (!('missing' in reported)) {
     return {
       ...reported,
@@ -118,25 +122,25 @@ export function withWritten(
  * @param left - the settings that each node keeps
  */
 export function describeInferredInputs(
-  given: Given,
-  written: WrittenValues,
+  given: GenConfigInputs,
+  written: ClusterValues,
   patches: readonly Documents[],
   left: readonly LeftToNode[],
 ): { readonly ofCluster: readonly string[]; readonly ofNodes: readonly string[] } {
-  const isSet = (where: (documents: Documents) => string | null): boolean =>
-    patches.some((documents) => where(documents) !== null);
-  const lacking = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
+  const isSet = (getValue: (documents: Documents) => string | null): boolean =>
+    patches.some((documents) => getValue(documents) !== null);
+  const listMissing = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
     lines.flatMap(([isThere, text]) => (isThere ? [] : [sanitizeLine(text)]));
-  const ofCluster = lacking([
-    [written.clusterName !== undefined || isSet(clusterName), `cluster name ${given.clusterName}`],
-    [written.endpoint !== undefined || isSet(endpoint), `endpoint ${given.endpoint}`],
+  const ofCluster = listMissing([
+    [written.clusterName !== undefined || isSet(getClusterName), `cluster name ${given.clusterName}`],
+    [written.endpoint !== undefined || isSet(getClusterEndpoint), `endpoint ${given.endpoint}`],
     [written.talosVersion !== undefined, `Talos version ${given.talosVersion}`],
     [
       written.kubernetesVersion !== undefined || isSet((documents) => getConfigurationFacts(documents).kubeletImage),
       `Kubernetes version ${given.kubernetesVersion}`,
     ],
   ]);
-  const ofNodes = lacking([
+  const ofNodes = listMissing([
     [!left.some(({ installer }) => installer), 'installer image of each node'],
     [!left.some(({ disk }) => disk), 'installation disk of each node'],
   ]);

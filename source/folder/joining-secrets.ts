@@ -1,7 +1,7 @@
 import { parse, stringify } from 'yaml';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
-import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 
 /*
@@ -12,51 +12,53 @@ import { AppError } from '../text/errors.ts';
  */
 
 /** The placeholder is 32 zero bytes and never reaches a machine. */
-const placeholder = Buffer.alloc(32).toString('base64');
+const placeholderSecret = Buffer.alloc(32).toString('base64');
 
-type Fields = Readonly<Record<string, string | undefined>>;
+type BundleSection = Readonly<Record<string, string | undefined>>;
 
-interface Bundle {
-  readonly cluster?: Fields;
-  readonly secrets?: Fields;
+interface SecretsBundle {
+  readonly cluster?: BundleSection;
+  readonly secrets?: BundleSection;
 }
 
 /** @param documents - the documents of secrets.yaml */
-export const bundleIn = (documents: readonly ConfigurationDocument[]): Bundle => documents[0]?.value ?? {};
+export const toSecretsBundle = (documents: readonly ConfigurationDocument[]): SecretsBundle =>
+  documents[0]?.value ?? {};
 
 /** Returns the text of a secrets.yaml that talosctl accepts, or null if it accepts the bundle unchanged. */
-export function acceptedBundle(bundle: Bundle): string | null {
+export function fillBundlePlaceholders(bundle: SecretsBundle): string | null {
   const { id, secret } = bundle.cluster ?? {};
   const { aescbcencryptionsecret: aescbc, secretboxencryptionsecret: secretbox, ...others } = bundle.secrets ?? {};
   if (id && secret && Boolean(aescbc) !== Boolean(secretbox)) return null;
   return stringify({
     ...bundle,
-    cluster: { id: id || placeholder, secret: secret || placeholder },
-    secrets: { ...others, secretboxencryptionsecret: secretbox || placeholder },
+    cluster: { id: id || placeholderSecret, secret: secret || placeholderSecret },
+    secrets: { ...others, secretboxencryptionsecret: secretbox || placeholderSecret },
   });
 }
 
 /** Applies `fillBundlePlaceholders` to the text of a secrets.yaml. */
-export const acceptedSecrets = (text: string): string | null => acceptedBundle(parse(text) as Bundle);
+export const fillSecretsPlaceholders = (text: string): string | null =>
+  fillBundlePlaceholders(parse(text) as SecretsBundle);
 
 /** Each of these lists fields of `cluster` and the document kinds that hold them since Talos 1.14. */
-const identity = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
-const encryption = {
+const identitySettings = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
+const encryptionSettings = {
   fields: ['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
   kinds: ['KubeEtcdEncryptionConfig'],
 };
-const discovery = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
+const discoverySettings = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
 
-export const configuredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
+export const getConfiguredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
   valueAt(documents, 'v1alpha1', 'cluster', 'id') ?? valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
 
-function documentsIn(text: string): readonly ConfigurationDocument[] {
-  const read = readDocuments(text);
+function parseDocumentsOrThrow(text: string): readonly ConfigurationDocument[] {
+  const read = parseConfigDocuments(text);
   if ('documents' in read) return read.documents;
   throw new AppError('other', `a machine configuration cannot be read: ${read.reason}`);
 }
 
-const clusterIn = (documents: readonly ConfigurationDocument[]) =>
+const listClusterEntries = (documents: readonly ConfigurationDocument[]) =>
   Object.entries(valueAt(documents, 'v1alpha1', 'cluster') ?? {});
 
 /**
@@ -64,18 +66,21 @@ const clusterIn = (documents: readonly ConfigurationDocument[]) =>
  * values never come from a node, because a comparison must reveal a node that has different ones.
  */
 export function withBundleSecrets(
-  made: readonly ConfigurationDocument[],
-  { secrets = {} }: Bundle,
+  generated: readonly ConfigurationDocument[],
+  { secrets = {} }: SecretsBundle,
 ): readonly ConfigurationDocument[] {
   const hasKeyFields =
-    getConfigurationFacts(made).role === 'controlplane' && !made.some(({ kind }) => encryption.kinds.includes(kind));
-  const keys = hasKeyFields ? encryption.fields.map((name) => [name, secrets[name.toLowerCase()]]) : [];
+    getConfigurationFacts(generated).role === 'controlplane' &&
+    !generated.some(({ kind }) => encryptionSettings.kinds.includes(kind));
+  const keys = hasKeyFields ? encryptionSettings.fields.map((name) => [name, secrets[name.toLowerCase()]]) : [];
   const cluster = Object.fromEntries(
-    [...keys, ...clusterIn(made)].filter(([, value]) => value != null && value !== '' && value !== placeholder),
+    [...keys, ...listClusterEntries(generated)].filter(
+      ([, value]) => value != null && value !== '' && value !== placeholderSecret,
+    ),
   );
-  const kinds = [...identity.kinds, ...encryption.kinds];
-  return made
-    .filter(({ kind, value }) => !(kinds.includes(kind) && JSON.stringify(value).includes(placeholder)))
+  const kinds = [...identitySettings.kinds, ...encryptionSettings.kinds];
+  return generated
+    .filter(({ kind, value }) => !(kinds.includes(kind) && JSON.stringify(value).includes(placeholderSecret)))
     .map((one) => (one.kind === 'v1alpha1' ? { ...one, value: { ...one.value, cluster } } : one));
 }
 
@@ -85,23 +90,23 @@ export function withBundleSecrets(
  * @param running - the configuration of one of the cluster's control planes
  * @param hasPlaceholders - true if the output was generated from `fillSecretsPlaceholders`
  */
-export function withClusterSecrets(made: string, running: string, hasPlaceholders: boolean): string {
-  const [own, theirs] = [documentsIn(made), documentsIn(running)];
-  if (!hasPlaceholders && !valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return made;
+export function withClusterSecrets(generated: string, running: string, hasPlaceholders: boolean): string {
+  const [own, theirs] = [parseDocumentsOrThrow(generated), parseDocumentsOrThrow(running)];
+  if (!hasPlaceholders && !valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return generated;
   const parts = [
-    identity,
-    ...(valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryption]),
+    identitySettings,
+    ...(valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryptionSettings]),
     // talosctl enables discovery, which is invalid without a cluster ID.
-    ...(configuredClusterId(theirs) ? [] : [discovery]),
+    ...(getConfiguredClusterId(theirs) ? [] : [discoverySettings]),
   ];
   const [fields, kinds] = [parts.flatMap((part) => part.fields), parts.flatMap((part) => part.kinds)];
   const cluster = Object.fromEntries([
-    ...clusterIn(own).filter(([name]) => !fields.includes(name)),
-    ...clusterIn(theirs).filter(([name]) => fields.includes(name)),
+    ...listClusterEntries(own).filter(([name]) => !fields.includes(name)),
+    ...listClusterEntries(theirs).filter(([name]) => fields.includes(name)),
   ]);
   const documents = [
     ...own.filter(({ kind }) => !kinds.includes(kind)),
     ...theirs.filter(({ kind }) => kinds.includes(kind)),
   ];
-  return documentsText(documents.map(({ kind, value }) => (kind === 'v1alpha1' ? { ...value, cluster } : value)));
+  return stringifyDocuments(documents.map(({ kind, value }) => (kind === 'v1alpha1' ? { ...value, cluster } : value)));
 }

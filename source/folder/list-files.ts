@@ -16,21 +16,21 @@ export interface ListedFile {
   readonly path: string;
 }
 
-type FileList =
+type FileListResult =
   | { readonly files: readonly ListedFile[]; readonly mistakes: readonly FolderFileError[] }
   | { readonly problem: string };
 
 /** These hidden files are read at the top of a folder, because templates get values from them. */
-export const hiddenFiles = ['.env', '.justfile'];
+export const includedDotfiles = ['.env', '.justfile'];
 
-const isLeftOut = (name: string): boolean => name.startsWith('.') || name === 'node_modules';
+const isIgnoredName = (name: string): boolean => name.startsWith('.') || name === 'node_modules';
 
-const isBelow = (folder: string, one: string): boolean =>
+const isInsideFolder = (folder: string, one: string): boolean =>
   one === folder || one.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
 
-type Kind = 'folder' | 'file' | 'other' | 'gone';
+type EntryKind = 'folder' | 'file' | 'other' | 'gone';
 
-async function getEntryKind(entry: Dirent, at: string): Promise<Kind> {
+async function getEntryKind(entry: Dirent, at: string): Promise<EntryKind> {
   if (!entry.isSymbolicLink()) return entry.isDirectory() ? 'folder' : entry.isFile() ? 'file' : 'other';
   const found = await stat(at).catch(() => null);
   if (found === null) return 'gone';
@@ -45,61 +45,61 @@ async function getEntryKind(entry: Dirent, at: string): Promise<Kind> {
  */
 export async function listFiles(
   root: string,
-  endings: RegExp,
+  namePattern: RegExp,
   signal: AbortSignal,
   levels: number = folderLimits.levels,
-): Promise<FileList> {
+): Promise<FileListResult> {
   const top = await realpath(root);
   const files: ListedFile[] = [];
   const mistakes: FolderFileError[] = [];
   const visited = new Set<string>([top]);
   let entries = 0;
 
-  function refuse(below: string, reason: string): void {
-    mistakes.push({ file: sanitizeLine(below), line: null, reason });
+  function recordError(relativePath: string, reason: string): void {
+    mistakes.push({ file: sanitizeLine(relativePath), line: null, reason });
   }
 
   /** A broken link is reported if it may have pointed to a matching file or to a folder. */
-  function refuseLink(name: string, below: string): null {
-    if (endings.test(name) || path.extname(name) === '') refuse(below, 'a broken symbolic link');
+  function recordBrokenLink(name: string, relativePath: string): null {
+    if (namePattern.test(name) || path.extname(name) === '') recordError(relativePath, 'a broken symbolic link');
     return null;
   }
 
   function findSkipReason(real: string, level: number): string | null {
-    if (!isBelow(top, real)) return 'a link to a folder elsewhere is not followed';
+    if (!isInsideFolder(top, real)) return 'a link to a folder elsewhere is not followed';
     return level === levels ? `more than ${levels} folders deep` : null;
   }
 
-  async function take(entry: Dirent, folder: string, level: number): Promise<string | null> {
+  async function visitEntry(entry: Dirent, folder: string, level: number): Promise<string | null> {
     const at = path.join(folder, entry.name);
-    const below = path.relative(top, at);
+    const relativePath = path.relative(top, at);
     const kind = await getEntryKind(entry, at);
-    if (kind === 'gone') return refuseLink(entry.name, below);
-    if (kind === 'other' || (kind === 'file' && !endings.test(entry.name))) return null;
+    if (kind === 'gone') return recordBrokenLink(entry.name, relativePath);
+    if (kind === 'other' || (kind === 'file' && !namePattern.test(entry.name))) return null;
     const real = entry.isSymbolicLink() ? await realpath(at).catch(() => at) : at;
     if (visited.has(real)) return null;
     visited.add(real);
     if (kind === 'file') {
-      files.push({ file: sanitizeLine(below), path: at });
+      files.push({ file: sanitizeLine(relativePath), path: at });
       return null;
     }
     const reason = findSkipReason(real, level);
     if (reason === null) return at;
-    refuse(below, reason);
+    recordError(relativePath, reason);
     return null;
   }
 
   async function walk(folder: string, level: number): Promise<void> {
     const found = await readdir(folder, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
       if (folder === top) throw error;
-      refuse(path.relative(top, folder), `cannot be read: ${explainError(error)}`);
+      recordError(path.relative(top, folder), `cannot be read: ${explainError(error)}`);
       return [];
     });
     entries += found.length;
     const deeper: string[] = [];
     for (const entry of found.sort((one, other) => (one.name < other.name ? -1 : 1))) {
       if (signal.aborted || isOverLimit()) return;
-      const next = isLeftOut(entry.name) ? null : await take(entry, folder, level);
+      const next = isIgnoredName(entry.name) ? null : await visitEntry(entry, folder, level);
       if (next !== null) deeper.push(next);
     }
     for (const next of deeper) await walk(next, level + 1);
@@ -114,12 +114,13 @@ export async function listFiles(
 }
 
 /** Changes are debounced because an editor saves a file in several steps, and git writes many files. */
-const quietMs = 200;
+const watchDebounceMs = 200;
 const maxWatchedFolders = 500;
 
-const isPassing = (name: string): boolean => (isLeftOut(name) && !hiddenFiles.includes(name)) || /~$|^4913$/.test(name);
+const isEditorTempFile = (name: string): boolean =>
+  (isIgnoredName(name) && !includedDotfiles.includes(name)) || /~$|^4913$/.test(name);
 
-async function foldersIn(top: string): Promise<readonly string[]> {
+async function listWatchedFolders(top: string): Promise<readonly string[]> {
   const found = [top];
   let level: readonly string[] = [top];
   for (let depth = 1; depth < folderLimits.levels && level.length > 0; depth += 1) {
@@ -127,7 +128,7 @@ async function foldersIn(top: string): Promise<readonly string[]> {
       level.map(async (at) => {
         const entries = await readdir(at, { withFileTypes: true }).catch(() => []);
         return entries
-          .filter((entry) => entry.isDirectory() && !isLeftOut(entry.name))
+          .filter((entry) => entry.isDirectory() && !isIgnoredName(entry.name))
           .map(({ name }) => path.join(at, name));
       }),
     );
@@ -142,31 +143,32 @@ async function foldersIn(top: string): Promise<readonly string[]> {
  * watched are reread periodically. The watch does not keep the process alive.
  * @returns a function that stops watching
  */
-export function watchFolder(folder: string, changed: () => void): () => void {
+export function watchFolder(folder: string, onChange: () => void): () => void {
   let watchers: FSWatcher[] = [];
   let timer: NodeJS.Timeout | undefined;
-  let isOver = false;
+  let isStopped = false;
 
   function close(): void {
     for (const watcher of watchers) watcher.close();
     watchers = [];
   }
 
-  function noticed(): void {
+  function scheduleChange(): void {
     clearTimeout(timer);
-    if (isOver) return;
+    if (isStopped) return;
     timer = setTimeout(() => {
-      void arm().then(() => {
-        if (!isOver) changed();
+      void startWatchers().then(() => {
+        if (!isStopped) onChange();
       });
-    }, quietMs).unref();
+    }, watchDebounceMs).unref();
   }
 
   /** @param only - if set, only events for this name or for the watched folder itself (which may be moved) count */
   function add(at: string, only: string | null): boolean {
     try {
       const watcher = watch(at, { persistent: false }, (_event, name) => {
-        if (name === null || (only === null ? !isPassing(name) : [only, path.basename(at)].includes(name))) noticed();
+        if (name === null || (only === null ? !isEditorTempFile(name) : [only, path.basename(at)].includes(name)))
+          scheduleChange();
       });
       watcher.on('error', () => watcher.close());
       watchers.push(watcher);
@@ -176,9 +178,9 @@ export function watchFolder(folder: string, changed: () => void): () => void {
     }
   }
 
-  async function arm(): Promise<void> {
-    const folders = await foldersIn(folder);
-    if (isOver) return;
+  async function startWatchers(): Promise<void> {
+    const folders = await listWatchedFolders(folder);
+    if (isStopped) return;
     close();
     for (const at of folders) add(at, null);
     // Another git branch may lack the folder and even its parent, so the nearest existing ancestor is watched.
@@ -187,15 +189,15 @@ export function watchFolder(folder: string, changed: () => void): () => void {
     }
   }
 
-  void arm();
+  void startWatchers();
   return () => {
-    isOver = true;
+    isStopped = true;
     clearTimeout(timer);
     close();
   };
 }
 
-export interface GoodFile extends ListedFile {
+export interface ParsedFile extends ListedFile {
   /** This stamp changes whenever the file changes. */
   readonly state: string;
   readonly documents: readonly ConfigurationDocument[];

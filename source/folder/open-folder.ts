@@ -3,26 +3,31 @@ import { readTextFile } from '../config/read-file.ts';
 import type { PatchAnswers } from '../domain/drift/assignment.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
 import { counted } from '../domain/words.ts';
-import type { RunProgram } from '../talosctl/child.ts';
-import type { Program } from '../talosctl/commands.ts';
+import type { ProgramRunner } from '../talosctl/child.ts';
+import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-words.ts';
 import { type CommandFolder, createCommandFolder } from './by-command.ts';
-import { findFolder, findUsualFolder } from './find-folder.ts';
-import { isFormFolder, readFormFolder } from './forms/read-form.ts';
-import { readBeside } from './heap/beside.ts';
-import { patchesAmong, readPatchFolder } from './heap/read-heap.ts';
+import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
+import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
+import { applyAdjacentPatches } from './heap/beside.ts';
+import { findPatchFiles, readPatchFolder } from './heap/read-heap.ts';
 import { listFiles } from './list-files.ts';
 import { parsePatchTarget } from './patches.ts';
-import { plainFolder } from './plain.ts';
-import { createFileReader, type FileReader, isGood } from './read-files.ts';
-import { type PlainEntries, renderPlain } from './render-plain.ts';
+import { parsePatchFolder } from './plain.ts';
+import { createFileReader, type FileReader, isParsedFile } from './read-files.ts';
+import { type PatchFolderEntries, renderPatchFolder } from './render-plain.ts';
 import { createRenderer } from './renderer.ts';
-import type { RunningCluster, WrittenValues } from './running.ts';
-import { type Entries, explainNoConfigs, wholeConfigurations } from './whole.ts';
-import { type PlainFolder, type WrittenIn, writeValues, writtenInFiles } from './written-values.ts';
+import type { ClusterValues, RunningCluster } from './running.ts';
+import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './whole.ts';
+import {
+  createFileSourceLocator,
+  type FolderSourceLocator,
+  type PatchFolder,
+  writeClusterValues,
+} from './written-values.ts';
 
-export interface CommandTrust {
+export interface TrustedCommandStore {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
   /** @throws AppError if the permission cannot be saved */
   add(folder: string, command: readonly string[]): Promise<void>;
@@ -36,12 +41,12 @@ export interface FolderOptions {
   readonly workingDirectory: string;
   /** This command prints the configuration of `{node}`. If it is null, the folder's files are read. */
   readonly command: readonly string[] | null;
-  readonly trust: CommandTrust;
+  readonly trust: TrustedCommandStore;
   /** This stores which nodes get which patch. A practice cluster has no store. */
   readonly answers?: PatchAnswerStore;
   /** This is the talosctl on this computer. */
-  readonly talosctl: Program;
-  readonly run: RunProgram;
+  readonly talosctl: TalosctlExecutable;
+  readonly run: ProgramRunner;
   /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
   /** This is true if the user is waiting, as for a CLI command. In a background read, no program may prompt. */
@@ -53,17 +58,17 @@ export interface UntrustedCommand {
   readonly command: readonly string[];
 }
 
-export interface OpenFolder {
+export interface ConfigFolder {
   read(cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading>;
   /** Forces the next read to render everything again, because the output may depend on more than the folder's files. */
   again(): void;
   /** Returns where values are defined in the folder as of the last read, or null if only a program knows. */
-  written(): WrittenIn | null;
+  written(): FolderSourceLocator | null;
   /**
    * Writes the values that the folder lacks into a new file, and returns it (null if there is nothing to write).
    * @throws a file system error
    */
-  writeDown(): Promise<string | null>;
+  saveClusterSettings(): Promise<string | null>;
   /**
    * Saves which nodes get which patch, and returns the path of config.json.
    * @throws AppError, or a file system error
@@ -73,17 +78,17 @@ export interface OpenFolder {
   trust(untrusted: UntrustedCommand): Promise<void>;
 }
 
-const noAnswers: PatchAnswerStore = {
+const emptyAnswerStore: PatchAnswerStore = {
   read: async () => ({}),
   keep: () => Promise.reject(new AppError('configuration', 'a practice cluster does not use config.json')),
 };
 
-const yamlFile = /\.ya?ml$/i;
-const templateFile = /\.(?:j2|jinja2?|tpl|tmpl|gotmpl|jsonnet|cue|ytt|erb)$/i;
+const yamlFilePattern = /\.ya?ml$/i;
+const templateFilePattern = /\.(?:j2|jinja2?|tpl|tmpl|gotmpl|jsonnet|cue|ytt|erb)$/i;
 
 /** Returns true if the folder has machine configuration templates in an unknown format. */
 async function hasTemplates(folder: string, signal: AbortSignal): Promise<boolean> {
-  const list = await listFiles(folder, templateFile, signal).catch(() => null);
+  const list = await listFiles(folder, templateFilePattern, signal).catch(() => null);
   for (const { path } of list !== null && 'files' in list ? list.files : []) {
     const found = await readTextFile(path);
     if (found && 'text' in found && /^\s*machine:/m.test(found.text)) return true;
@@ -96,7 +101,7 @@ function describeFolderError(error: NodeJS.ErrnoException): string {
   return error.code === 'ENOTDIR' ? 'it is not a folder' : explainError(error);
 }
 
-const failed = (path: string, message: string, hint: string | null = null): FolderReading => ({
+const failedFolderReading = (path: string, message: string, hint: string | null = null): FolderReading => ({
   kind: 'failed',
   path,
   error: { kind: 'configuration', message, hint },
@@ -109,36 +114,36 @@ async function hasConfigurations(
   signal: AbortSignal,
   levels?: number,
 ): Promise<boolean> {
-  if (await isFormFolder(folder, signal)) return true;
-  const list = await listFiles(folder, yamlFile, signal, levels).catch(() => null);
+  if (await isToolFolder(folder, signal)) return true;
+  const list = await listFiles(folder, yamlFilePattern, signal, levels).catch(() => null);
   if (list === null || 'problem' in list) return false;
   const files = await readFiles(list.files, signal);
-  if (wholeConfigurations(files).entries.length > 0 || plainFolder(folder, files) !== null) return true;
+  if (findCompleteConfigs(files).entries.length > 0 || parsePatchFolder(folder, files) !== null) return true;
   // Loose patches and templates at the top of a repository do not count, as they could be for anything.
-  return levels === undefined && (patchesAmong(files).some(isGood) || (await hasTemplates(folder, signal)));
+  return levels === undefined && (findPatchFiles(files).some(isParsedFile) || (await hasTemplates(folder, signal)));
 }
 
 /** Returns true if the folder, whatever its name, has patches directly in it or in patches/. */
 async function hasLoosePatches(folder: string, readFiles: FileReader, signal: AbortSignal): Promise<boolean> {
   // Such a folder is only a part of its parent folder.
   if (/[\\/](?:patches|nodes)(?:[\\/][^\\/]+)?$/.test(folder)) return false;
-  const list = await listFiles(folder, yamlFile, signal, 2).catch(() => null);
+  const list = await listFiles(folder, yamlFilePattern, signal, 2).catch(() => null);
   const near = list && 'files' in list ? list.files.filter(({ file }) => /^(?:patches[\\/])?[^\\/]+$/.test(file)) : [];
-  return patchesAmong(await readFiles(near, signal)).some(isGood);
+  return findPatchFiles(await readFiles(near, signal)).some(isParsedFile);
 }
 
-async function search(
+async function searchForFolder(
   { command, workingDirectory: from }: FolderOptions,
   readFiles: FileReader,
   signal: AbortSignal,
 ): Promise<string | null> {
-  if (command) return findUsualFolder(from);
-  const found = await findFolder(from, (folder, levels) => hasConfigurations(folder, readFiles, signal, levels));
-  return found ?? findFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
+  if (command) return findDefaultFolder(from);
+  const found = await findConfigFolder(from, (folder, levels) => hasConfigurations(folder, readFiles, signal, levels));
+  return found ?? findConfigFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
 }
 
 /** Complete configurations next to patches are usually old output of `gen config`. */
-function oldOutput({ entries }: Entries): readonly FolderNote[] {
+function staleOutputNotes({ entries }: FolderEntries): readonly FolderNote[] {
   const [first, ...others] = entries.filter(
     ({ file, problem }) => problem === undefined && parsePatchTarget(file) === undefined,
   );
@@ -154,51 +159,51 @@ function oldOutput({ entries }: Entries): readonly FolderNote[] {
   ];
 }
 
-const getRequiredUserActions = ({ lacksValues, asks }: PlainEntries) => ({
+const getRequiredUserActions = ({ lacksValues, asks }: PatchFolderEntries) => ({
   ...(lacksValues && { lacksValues }),
   ...(asks && { asks }),
 });
 
 /** Returns a reader for the machine configurations in the user's folder. */
-export function openFolder(options: FolderOptions): OpenFolder {
+export function openConfigFolder(options: FolderOptions): ConfigFolder {
   const { named, isPractice, command, trust } = options;
   const readFiles = createFileReader();
   const renderer = createRenderer(options.run);
   const byCommand = command && createCommandFolder(command, renderer);
   let found = named;
-  let plain: PlainFolder | null = null;
-  let written: WrittenIn | null = null;
+  let plain: PatchFolder | null = null;
+  let written: FolderSourceLocator | null = null;
   let refreshed = 0;
-  let values: WrittenValues | null = null;
+  let values: ClusterValues | null = null;
 
   let isWanted = options.isWanted;
   const formOptions = { ...options, renderer, isTrusted: trust.isTrusted, isWanted: () => isWanted };
 
   async function readByCommand(
     path: string,
-    printed: CommandFolder,
+    commandFolder: CommandFolder,
     commandLine: readonly string[],
     cluster: RunningCluster,
     signal: AbortSignal,
   ): Promise<FolderReading> {
     if (!(await trust.isTrusted(path, commandLine))) return { kind: 'untrusted', path, command: commandLine };
-    return { kind: 'read', path, ...(await printed.read(path, cluster, signal)) };
+    return { kind: 'read', path, ...(await commandFolder.read(path, cluster, signal)) };
   }
 
   async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
-    const list = await listFiles(path, yamlFile, signal);
-    if ('problem' in list) return failed(path, `the folder cannot be read: ${list.problem}`);
+    const list = await listFiles(path, yamlFilePattern, signal);
+    if ('problem' in list) return failedFolderReading(path, `the folder cannot be read: ${list.problem}`);
     const files = await readFiles(list.files, signal);
-    const whole = wholeConfigurations(files);
-    const known = { ...cluster, answers: await (options.answers ?? noAnswers).read(path) };
+    const whole = findCompleteConfigs(files);
+    const known = { ...cluster, answers: await (options.answers ?? emptyAnswerStore).read(path) };
     plain = await readPatchFolder(path, files, list.mistakes, known, signal);
-    const rendered = plain && (await renderPlain(plain, cluster, formOptions, signal));
+    const rendered = plain && (await renderPatchFolder(plain, cluster, formOptions, signal));
     values = rendered?.values ?? null;
     const { entries, mistakes, given } =
-      rendered ?? (await readBeside(path, whole, files, list.mistakes, known, signal));
-    if (entries.length === 0 && !plain?.assignments) return failed(path, ...explainNoConfigs(files));
-    written = writtenInFiles(path, plain, entries, cluster.nodes);
-    const notes = rendered ? [...rendered.notes, ...oldOutput(whole)] : [];
+      rendered ?? (await applyAdjacentPatches(path, whole, files, list.mistakes, known, signal));
+    if (entries.length === 0 && !plain?.assignments) return failedFolderReading(path, ...explainNoConfigs(files));
+    written = createFileSourceLocator(path, plain, entries, cluster.nodes);
+    const notes = rendered ? [...rendered.notes, ...staleOutputNotes(whole)] : [];
     return {
       kind: 'read',
       path,
@@ -213,7 +218,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
 
   async function readAt(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     if (command && byCommand) return readByCommand(path, byCommand, command, cluster, signal);
-    const form = await readFormFolder(path, cluster, formOptions, signal);
+    const form = await readToolFolderConfigs(path, cluster, formOptions, signal);
     ({ isWanted } = options);
     if (form === null) return readFilesOf(path, cluster, signal);
     ({ written } = form);
@@ -224,17 +229,17 @@ export function openFolder(options: FolderOptions): OpenFolder {
     async read(cluster, signal) {
       if (cluster.refreshed !== refreshed) renderer.retryFailures();
       ({ refreshed } = cluster);
-      found ??= await search(options, readFiles, signal);
+      found ??= await searchForFolder(options, readFiles, signal);
       if (found === null) return { kind: 'none' };
       const path = found;
       try {
         const reading = await readAt(path, cluster, signal);
-        renderer.tidy();
+        renderer.prune();
         return reading;
       } catch (error) {
         const cause = error as NodeJS.ErrnoException;
         if (isPractice && cause.code === 'ENOENT') return { kind: 'none' };
-        return failed(path, `the folder cannot be read: ${describeFolderError(cause)}`);
+        return failedFolderReading(path, `the folder cannot be read: ${describeFolderError(cause)}`);
       }
     },
     again() {
@@ -242,11 +247,11 @@ export function openFolder(options: FolderOptions): OpenFolder {
       renderer.forget();
     },
     written: () => written,
-    async writeDown() {
+    async saveClusterSettings() {
       if (found === null || values === null || Object.keys(plain?.written ?? {}).length > 0) return null;
-      return writeValues(found, values);
+      return writeClusterValues(found, values);
     },
-    assign: (folder, answers) => (options.answers ?? noAnswers).keep(folder, answers),
+    assign: (folder, answers) => (options.answers ?? emptyAnswerStore).keep(folder, answers),
     async trust(untrusted) {
       await trust.add(untrusted.folder, untrusted.command);
       isWanted = true;

@@ -4,14 +4,14 @@ import type { FolderFileError, MissingPart } from '../domain/drift/drift-state.t
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
 import { userKey } from '../domain/own-keys.ts';
-import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
-import type { GoodFile } from './list-files.ts';
-import { isRunningNodeCalled, type RunningNode } from './running.ts';
+import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
+import type { ParsedFile } from './list-files.ts';
+import { hasRunningNodeName, type RunningNode } from './running.ts';
 
 /** Says which nodes a patch applies to. */
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
-export interface PatchFile extends GoodFile {
+export interface PatchFile extends ParsedFile {
   readonly target: PatchTarget;
   /** This is the patch's position in the order, if that differs from the standard layout. */
   readonly rank?: number;
@@ -23,7 +23,7 @@ export interface PatchFile extends GoodFile {
   readonly closed?: MissingPart;
 }
 
-const roles: Readonly<Record<string, PatchTarget>> = {
+const targetByFileName: Readonly<Record<string, PatchTarget>> = {
   all: 'all',
   controlplane: 'controlplane',
   'control-plane': 'controlplane',
@@ -39,11 +39,11 @@ export function parsePatchTarget(file: string): PatchTarget | null | undefined {
   const [first, second] = rest;
   if (top !== 'patches' || first === undefined) return undefined;
   if (first === 'nodes' || first === 'node') return second === undefined ? null : { node: second };
-  return roles[first] ?? null;
+  return targetByFileName[first] ?? null;
 }
 
 /** A patch next to complete configurations may have any name. Returns null if the name suggests no target. */
-export function likelyTarget(file: string): PatchTarget | null {
+export function guessPatchTarget(file: string): PatchTarget | null {
   const [, controlPlane, worker] = /(?:(control-?plane)|(worker))[^\\/]*$/i.exec(file) ?? [];
   return parsePatchTarget(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
 }
@@ -51,7 +51,7 @@ export function likelyTarget(file: string): PatchTarget | null {
 /** Returns true if a path that could not be listed may contain patches. */
 export const mayHavePatches = ({ file }: FolderFileError): boolean => parsePatchTarget(`${file}/any`) !== undefined;
 
-export const unknownTarget = (file: string): FolderFileError => ({
+export const unknownTargetError = (file: string): FolderFileError => ({
   file,
   line: null,
   reason:
@@ -60,17 +60,21 @@ export const unknownTarget = (file: string): FolderFileError => ({
 });
 
 const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
-  typeof target === 'object' && isRunningNodeCalled(node, target.node);
+  typeof target === 'object' && hasRunningNodeName(node, target.node);
 
 /** Returns the node's patches in the order applied: those for all nodes, those for its role, then its own. */
-export function patchesFor(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
-  const of = (wanted: PatchTarget | null): readonly PatchFile[] => patches.filter(({ target }) => target === wanted);
-  const own = [...of('all'), ...of(node.role), ...patches.filter((patch) => isForNode(patch, node))];
+export function listPatchesForNode(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
+  const withTarget = (requested: PatchTarget | null): readonly PatchFile[] =>
+    patches.filter(({ target }) => target === requested);
+  const own = [...withTarget('all'), ...withTarget(node.role), ...patches.filter((patch) => isForNode(patch, node))];
   return own.sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
 }
 
 /** Finds the patches for machines that are not in the cluster. */
-export const forNobody = (patches: readonly PatchFile[], nodes: readonly RunningNode[]): readonly PatchFile[] =>
+export const findOrphanedPatches = (
+  patches: readonly PatchFile[],
+  nodes: readonly RunningNode[],
+): readonly PatchFile[] =>
   patches.filter((patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)));
 
 /** For example, "/machine/nodeLabels/a~1b" refers to the label "a/b". */
@@ -80,7 +84,7 @@ const parseJsonPointer = (pointer: string): readonly string[] =>
     .slice(1)
     .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 
-function operationsIn(text: string): readonly Fields[] | null {
+function parsePatchOperations(text: string): readonly Fields[] | null {
   let read: unknown;
   try {
     read = parse(text, { logLevel: 'silent' });
@@ -91,56 +95,56 @@ function operationsIn(text: string): readonly Fields[] | null {
   return Array.isArray(read) && read.length > 0 && read.every(isPatch) ? (read as readonly Fields[]) : null;
 }
 
-function put(fields: Fields, [key = '', ...rest]: readonly string[], value: unknown): Fields {
+function withValueAtPath(fields: Fields, [key = '', ...rest]: readonly string[], value: unknown): Fields {
   const inner = fields[key];
-  return { ...fields, [key]: rest.length === 0 ? value : put(isFields(inner) ? inner : {}, rest, value) };
+  return { ...fields, [key]: rest.length === 0 ? value : withValueAtPath(isFields(inner) ? inner : {}, rest, value) };
 }
 
 /** Returns true if one path equals the other or is a prefix of it. */
-const isAround = (one: readonly string[], other: readonly string[]): boolean =>
+const doPathsOverlap = (one: readonly string[], other: readonly string[]): boolean =>
   one.every((step, at) => other[at] === undefined || other[at] === step);
 
 /**
  * Converts a JSON patch (a list of operations) to a document with the fields that it sets. Returns null for any other
  * text. talosctl accepts such a patch only for a single-document configuration.
  */
-export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineOf'> | null {
-  const operations = operationsIn(text);
+export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lineOf'> | null {
+  const operations = parsePatchOperations(text);
   if (!operations) return null;
   const value = operations.reduce<Fields>(
     (fields, { op, path, value: one = null }) =>
-      put(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
+      withValueAtPath(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
     {},
   );
   const pointers = text.split('\n').map((line) => /\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/.exec(line)?.[1]);
   return {
     documents: [{ kind: 'v1alpha1', name: null, value }],
     lineOf(_document, steps) {
-      const wanted = steps.map(String);
-      const at = pointers.findIndex((one) => one !== undefined && isAround(parseJsonPointer(one), wanted));
+      const requested = steps.map(String);
+      const at = pointers.findIndex((one) => one !== undefined && doPathsOverlap(parseJsonPointer(one), requested));
       return at === -1 ? null : at + 1;
     },
   };
 }
 
 /** Returns the YAML patch that gives a node the folder's value, or the reason why there is none. */
-export function patchText(difference: Difference): { readonly text: string } | { readonly problem: string } {
+export function buildPatchForNode(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const fix = buildFixPatch(difference);
   if (typeof fix.why === 'string') return { problem: fix.why };
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
-const openFile = (): string => `${userKey('open-file', 'o')} opens the file`;
+const openFileHint = (): string => `${userKey('open-file', 'o')} opens the file`;
 
 /** Returns the YAML patch that gives the folder a node's value, or the reason why there is none. */
-export function patchForFolder(difference: Difference): { readonly text: string } | { readonly problem: string } {
+export function buildPatchForFolder(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
     return { problem: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { problem: 'this is a secret: it is not copied' };
-  if (node === undefined) return { problem: `the node does not have it: ${openFile()}, to remove it there` };
-  const patch = patchText({ ...difference, folder: node, node: folder });
-  return 'problem' in patch ? { problem: `a patch appends to lists: ${openFile()}, to change it there` } : patch;
+  if (node === undefined) return { problem: `the node does not have it: ${openFileHint()}, to remove it there` };
+  const patch = buildPatchForNode({ ...difference, folder: node, node: folder });
+  return 'problem' in patch ? { problem: `a patch appends to lists: ${openFileHint()}, to change it there` } : patch;
 }
 
 /**
@@ -148,9 +152,9 @@ export function patchForFolder(difference: Difference): { readonly text: string 
  * @param isRefused - tests whether talosctl fails with these patches
  * @returns null if talosctl fails even without patches
  */
-export async function findRefused(
+export async function findRefusedPatch(
   patches: readonly PatchFile[],
-  isRefused: (some: readonly PatchFile[]) => Promise<boolean>,
+  isRefused: (subset: readonly PatchFile[]) => Promise<boolean>,
 ): Promise<PatchFile | null> {
   for (let count = 0; count < patches.length; count += 1) {
     if (await isRefused(patches.slice(0, count))) return patches[count - 1] ?? null;
@@ -172,20 +176,20 @@ function findErrorLine(
 }
 
 /** Returns undefined if there is no advice beyond correcting the patch. */
-function nextStep(message: string, unknownField: string | null): string | undefined {
+function suggestPatchRemedy(message: string, unknownField: string | null): string | undefined {
   if (message.includes('JSON6902')) {
     return 'Write it as a strategic merge patch, with the fields as they are in a configuration.';
   }
-  if (unknownField !== null || namesUnknownKind(message)) {
+  if (unknownField !== null || isUnknownKindError(message)) {
     return 'Correct it, or use a talosctl as new as the Talos that the patch is for.';
   }
   return undefined;
 }
 
 /** @param reason - talosctl's error message */
-export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
+export function refusedPatchError(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
   const message = reason.replace(/^error parsing config JSON patch: /, '');
-  const next = nextStep(message, unknownField);
+  const next = suggestPatchRemedy(message, unknownField);
   return {
     file: patch.file,
     line: findErrorLine(patch, message, unknownField),

@@ -1,25 +1,32 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderFileError, FolderNote, MissingPart } from '../domain/drift/drift-state.ts';
-import type { RunProgram } from '../talosctl/child.ts';
-import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
-import type { GoodFile } from './list-files.ts';
-import { mayHavePatches, type PatchFile, parsePatchTarget, unknownTarget } from './patches.ts';
-import { isGood, type ReadFile } from './read-files.ts';
+import type { ProgramRunner } from '../talosctl/child.ts';
+import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
+import type { ParsedFile } from './list-files.ts';
+import { mayHavePatches, type PatchFile, parsePatchTarget, unknownTargetError } from './patches.ts';
+import { type FileReadResult, isParsedFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
-import type { Given } from './running.ts';
-import { decrypt, hasSignature } from './sops.ts';
-import { allowIt, correctIt, formatFolderError, isOfTalos, missingBy, thenAgain } from './whole.ts';
-import { type PlainFolder, readValues, type SecretsFile } from './written-values.ts';
+import type { GenConfigInputs } from './running.ts';
+import { decryptWithSops, hasSopsMetadata } from './sops.ts';
+import {
+  allowProgramRemedy,
+  correctFileRemedy,
+  errorToMissingPart,
+  formatFolderError,
+  isTalosDocument,
+  refreshHint,
+} from './whole.ts';
+import { type FolderSecretsFile, type PatchFolder, readClusterValues } from './written-values.ts';
 
-const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
 /** Returns true if the file is the output of `talosctl gen secrets`. */
-export const hasSecrets = (file: ReadFile): file is GoodFile =>
-  isGood(file) && file.documents.some(({ value }) => isFields(value.certs) && isFields(value.trustdinfo));
+export const isSecretsBundle = (file: FileReadResult): file is ParsedFile =>
+  isParsedFile(file) && file.documents.some(({ value }) => isObject(value.certs) && isObject(value.trustdinfo));
 
-export const withProblem = (file: ReadFile): SecretsFile =>
-  isGood(file)
+export const toFileWithProblem = (file: FileReadResult): FolderSecretsFile =>
+  isParsedFile(file)
     ? file
     : {
         ...file,
@@ -31,55 +38,56 @@ export const withProblem = (file: ReadFile): SecretsFile =>
       };
 
 /** An unreadable secrets file is recognised by its name. It may be locked, e.g. by git-crypt. */
-export const brokenSecrets = (files: readonly ReadFile[]): ReadFile | undefined =>
-  files.find((file) => !isGood(file) && /^secrets\.ya?ml$/i.test(file.file));
+export const findUnreadableSecrets = (files: readonly FileReadResult[]): FileReadResult | undefined =>
+  files.find((file) => !isParsedFile(file) && /^secrets\.ya?ml$/i.test(file.file));
 
 /**
  * Returns null if the folder does not have the standard layout.
  * @param unlisted - errors for the paths in the folder that could not be listed
  */
-export function plainFolder(
+export function parsePatchFolder(
   path: string,
-  files: readonly ReadFile[],
+  files: readonly FileReadResult[],
   unlisted: readonly FolderFileError[] = [],
-): PlainFolder | null {
+): PatchFolder | null {
   const patches: PatchFile[] = [];
   const lost = unlisted.filter(mayHavePatches);
   for (const file of files) {
     const target = parsePatchTarget(file.file);
-    if (target) patches.push({ ...withProblem(file), target });
-    else if (target === null && !isGood(file)) lost.push(file.mistake);
-    else if (target === null && isGood(file) && file.documents.some(isOfTalos)) lost.push(unknownTarget(file.file));
+    if (target) patches.push({ ...toFileWithProblem(file), target });
+    else if (target === null && !isParsedFile(file)) lost.push(file.mistake);
+    else if (target === null && isParsedFile(file) && file.documents.some(isTalosDocument))
+      lost.push(unknownTargetError(file.file));
   }
   const secrets =
-    files.filter(hasSecrets).find(({ file }) => !/[\\/]/.test(file)) ??
-    (patches.length > 0 ? brokenSecrets(files) : undefined);
+    files.filter(isSecretsBundle).find(({ file }) => !/[\\/]/.test(file)) ??
+    (patches.length > 0 ? findUnreadableSecrets(files) : undefined);
   if (!secrets) return null;
-  const { file: valuesFile, values: written, mistakes: wrong } = readValues(files);
-  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isGood(file) ? file.mistake : []));
-  const mistakes = [...wrong, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
-  const own = isGood(secrets) ? secrets : { ...withProblem(secrets), problem: secrets.mistake.reason };
+  const { file: valuesFile, values: written, mistakes: valueErrors } = readClusterValues(files);
+  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.mistake : []));
+  const mistakes = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
+  const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.mistake.reason };
   return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };
 }
 
 /** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
-export function missingPatch({ lost }: PlainFolder, own: readonly PatchFile[]): MissingPart | null {
-  if (lost) return missingBy(lost);
+export function findUnreadablePatch({ lost }: PatchFolder, own: readonly PatchFile[]): MissingPart | null {
+  if (lost) return errorToMissingPart(lost);
   const broken = own.find(({ problem }) => problem !== undefined);
-  return broken ? { reason: broken.problem ?? '', next: correctIt, reportedAt: broken.file } : null;
+  return broken ? { reason: broken.problem ?? '', next: correctFileRemedy, reportedAt: broken.file } : null;
 }
 
-export const isEncrypted = ({ secrets }: PlainFolder): boolean => hasSignature(secrets.documents);
+export const hasEncryptedSecrets = ({ secrets }: PatchFolder): boolean => hasSopsMetadata(secrets.documents);
 
 /**
  * Returns the talosctl arguments that print one configuration.
  * @param hasClusterId - if false, discovery is disabled, because Talos refuses it without a cluster ID
  */
-export function generateCommand(
-  { secrets }: PlainFolder,
+export function buildGenConfigArgs(
+  { secrets }: PatchFolder,
   patches: readonly PatchFile[],
   role: 'controlplane' | 'worker',
-  given: Given,
+  inputs: GenConfigInputs,
   hasClusterId = true,
 ): readonly string[] {
   const own = role === 'worker' ? '--config-patch-worker' : '--config-patch-control-plane';
@@ -87,9 +95,9 @@ export function generateCommand(
     'gen',
     'config',
     ...['--with-secrets', secrets.path],
-    ...['--talos-version', given.talosVersion],
-    ...['--kubernetes-version', given.kubernetesVersion.replace(/^v/, '')],
-    ...['--install-image', given.installImage],
+    ...['--talos-version', inputs.talosVersion],
+    ...['--kubernetes-version', inputs.kubernetesVersion.replace(/^v/, '')],
+    ...['--install-image', inputs.installImage],
     ...['--with-docs=false', '--with-examples=false'],
     ...(hasClusterId ? [] : ['--with-cluster-discovery=false']),
     ...patches.flatMap(({ target, rank, path }) => [
@@ -97,41 +105,41 @@ export function generateCommand(
       `@${path}`,
     ]),
     ...['--output-types', role, '--output', '-'],
-    ...['--', given.clusterName, given.endpoint],
+    ...['--', inputs.clusterName, inputs.endpoint],
   ];
 }
 
-export interface SecretTools {
+export interface DecryptionTools {
   readonly renderer: Renderer;
-  readonly run: RunProgram;
+  readonly run: ProgramRunner;
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
   /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
 }
 
 /** Either the user has not allowed the decrypting program yet (`asks`), or `note` explains the failure. */
-interface Closed {
+interface DecryptionFailure {
   readonly missing: MissingPart;
   readonly asks?: readonly string[];
   readonly note?: FolderNote;
 }
 
-export type Secrets =
+export type SecretsResult =
   | {
       readonly documents: readonly ConfigurationDocument[];
       /** This is the decrypted text, or null if the file is not encrypted. */
       readonly text: string | null;
     }
-  | Closed;
+  | DecryptionFailure;
 
 /** Names every encrypted file. The user must allow each first, because a file decides which key servers SOPS calls. */
-export function decryptCommand({ secrets, patches }: PlainFolder): readonly string[] {
-  const files = [secrets, ...patches].filter(({ documents }) => hasSignature(documents));
+export function buildSopsCommand({ secrets, patches }: PatchFolder): readonly string[] {
+  const files = [secrets, ...patches].filter(({ documents }) => hasSopsMetadata(documents));
   return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];
 }
 
-function closedBy(file: string, reason: string, next?: string): Closed {
-  const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${thenAgain()}`;
+function createDecryptionFailure(file: string, reason: string, next?: string): DecryptionFailure {
+  const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${refreshHint()}`;
   return {
     note: { file, line: null, reason: `${reason}: its values are not compared`, next: advice },
     missing: { reason: `${file}: ${reason}`, next: advice, reportedAt: file },
@@ -139,62 +147,70 @@ function closedBy(file: string, reason: string, next?: string): Closed {
 }
 
 /** SOPS runs once for each state of the file, and its output is kept only in memory. */
-async function openFile(
-  folder: PlainFolder,
-  { file, path, state }: GoodFile,
-  { renderer, run, isTrusted, isInstalled }: SecretTools,
+async function decryptFile(
+  folder: PatchFolder,
+  { file, path, state }: ParsedFile,
+  { renderer, run, isTrusted, isInstalled }: DecryptionTools,
   signal: AbortSignal,
-): Promise<{ readonly documents: readonly ConfigurationDocument[]; readonly text: string } | Closed> {
+): Promise<{ readonly documents: readonly ConfigurationDocument[]; readonly text: string } | DecryptionFailure> {
   if (!isInstalled('sops')) {
-    return closedBy(file, 'encrypted, and sops is not installed here', `Install sops, then ${thenAgain()}`);
+    return createDecryptionFailure(
+      file,
+      'encrypted, and sops is not installed here',
+      `Install sops, then ${refreshHint()}`,
+    );
   }
   if (!(await isTrusted(folder.path, ['sops', '--decrypt', file]))) {
     return {
-      asks: decryptCommand(folder),
-      missing: { reason: `${file} is encrypted`, next: allowIt('sops') },
+      asks: buildSopsCommand(folder),
+      missing: { reason: `${file} is encrypted`, next: allowProgramRemedy('sops') },
     };
   }
-  const making = {
+  const task = {
     key: JSON.stringify(['sops', path, state]),
-    make: () => decrypt(path, { run, signal, folder: folder.path }),
-    hasFailed: (made: object) => 'reason' in made,
+    make: () => decryptWithSops(path, { run, signal, folder: folder.path }),
+    hasFailed: (result: object) => 'reason' in result,
   };
-  const made = await renderer.keep<Awaited<ReturnType<typeof decrypt>>>(making, signal);
-  if ('reason' in made) return closedBy(file, made.reason, made.next);
-  const read = readDocuments(made.text);
+  const result = await renderer.keep<Awaited<ReturnType<typeof decryptWithSops>>>(task, signal);
+  if ('reason' in result) return createDecryptionFailure(file, result.reason, result.next);
+  const read = parseConfigDocuments(result.text);
   return 'documents' in read
-    ? { documents: read.documents, text: made.text }
-    : closedBy(file, `the output of sops: ${read.reason}`);
+    ? { documents: read.documents, text: result.text }
+    : createDecryptionFailure(file, `the output of sops: ${read.reason}`);
 }
 
-export async function openSecrets(folder: PlainFolder, tools: SecretTools, signal: AbortSignal): Promise<Secrets> {
+export async function decryptFolderSecrets(
+  folder: PatchFolder,
+  tools: DecryptionTools,
+  signal: AbortSignal,
+): Promise<SecretsResult> {
   const { file, documents, problem, isAbsent } = folder.secrets;
   if (isAbsent)
     return {
       missing: {
         reason: 'the folder has no secrets, and no control plane reported them',
-        next: `Check the control planes, then ${thenAgain()}`,
+        next: `Check the control planes, then ${refreshHint()}`,
       },
     };
   if (problem !== undefined) {
-    return closedBy(file, problem, `Restore it, or unlock it if it is encrypted; then ${thenAgain()}`);
+    return createDecryptionFailure(file, problem, `Restore it, or unlock it if it is encrypted; then ${refreshHint()}`);
   }
-  return isEncrypted(folder) ? openFile(folder, folder.secrets, tools, signal) : { documents, text: null };
+  return hasEncryptedSecrets(folder) ? decryptFile(folder, folder.secrets, tools, signal) : { documents, text: null };
 }
 
 /** Decrypts the folder's patches if possible, and also returns the first failure. */
-export async function openPatches(
-  folder: PlainFolder,
-  tools: SecretTools,
+export async function decryptPatches(
+  folder: PatchFolder,
+  tools: DecryptionTools,
   signal: AbortSignal,
-): Promise<{ readonly patches: readonly PatchFile[]; readonly closed: Closed | undefined }> {
-  const closed: Closed[] = [];
+): Promise<{ readonly patches: readonly PatchFile[]; readonly closed: DecryptionFailure | undefined }> {
+  const closed: DecryptionFailure[] = [];
   const patches = folder.patches.map(async (patch): Promise<PatchFile> => {
-    if (!hasSignature(patch.documents)) return patch;
-    const opened = await openFile(folder, patch, tools, signal);
-    if (!('missing' in opened)) return { ...patch, ...opened };
-    closed.push(opened);
-    return { ...patch, closed: opened.missing };
+    if (!hasSopsMetadata(patch.documents)) return patch;
+    const decrypted = await decryptFile(folder, patch, tools, signal);
+    if (!('missing' in decrypted)) return { ...patch, ...decrypted };
+    closed.push(decrypted);
+    return { ...patch, closed: decrypted.missing };
   });
   return { patches: await Promise.all(patches), closed: closed[0] };
 }

@@ -1,39 +1,39 @@
 import { readFile } from 'node:fs/promises';
 import { placeText } from '../domain/drift/difference.ts';
 import { closeValues } from '../domain/drift/open-values.ts';
-import type { RunProgram } from '../talosctl/child.ts';
-import type { Program } from '../talosctl/commands.ts';
-import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import type { ProgramRunner } from '../talosctl/child.ts';
+import type { TalosctlExecutable } from '../talosctl/commands.ts';
+import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
-import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
+import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
-import { acceptedSecrets, withClusterSecrets } from './joining-secrets.ts';
+import { fillSecretsPlaceholders, withClusterSecrets } from './joining-secrets.ts';
 import { listFiles } from './list-files.ts';
-import { type PatchFile, patchesFor } from './patches.ts';
-import { generateCommand, missingPatch, plainFolder } from './plain.ts';
+import { listPatchesForNode, type PatchFile } from './patches.ts';
+import { buildGenConfigArgs, findUnreadablePatch, parsePatchFolder } from './plain.ts';
 import { createFileReader } from './read-files.ts';
-import { getRendererError, withTexts } from './renderer.ts';
-import type { Given, RunningNode } from './running.ts';
-import { decrypted, hasSignature } from './sops.ts';
-import type { PlainFolder } from './written-values.ts';
+import { getRendererError, withDecryptedFiles } from './renderer.ts';
+import type { GenConfigInputs, RunningNode } from './running.ts';
+import { decryptOrThrow, hasSopsMetadata } from './sops.ts';
+import type { PatchFolder } from './written-values.ts';
 
-const timeoutMs = 30_000;
+const talosctlTimeoutMs = 30_000;
 
-export interface RenderedMachine extends RunningNode {
+export interface MachineToRender extends RunningNode {
   readonly hostname: string;
   readonly role: 'controlplane' | 'worker';
 }
 
 export interface RenderTools {
-  readonly talosctl: Program;
-  readonly run: RunProgram;
+  readonly talosctl: TalosctlExecutable;
+  readonly run: ProgramRunner;
   readonly signal: AbortSignal;
 }
 
 /** Runs talosctl in "/", so file arguments must be absolute. Returns stdout, or throws an AppError with its message. */
 async function runTalosctl(
   args: readonly string[],
-  what: string,
+  errorPrefix: string,
   { talosctl, run, signal }: RenderTools,
 ): Promise<string> {
   const result = await run({
@@ -41,13 +41,13 @@ async function runTalosctl(
     arguments: [...talosctl.leadingArguments, ...args],
     environment: talosctl.environment,
     folder: '/',
-    timeoutMs,
+    timeoutMs: talosctlTimeoutMs,
     signal,
   });
   const failure = getRendererError(result);
   if (failure === null) return result.stdout;
   const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';
-  throw new AppError('other', `${what}: ${failure}`, namesUnknownKind(result.stderr) ? hint : null);
+  throw new AppError('other', `${errorPrefix}: ${failure}`, isUnknownKindError(result.stderr) ? hint : null);
 }
 
 /**
@@ -55,34 +55,34 @@ async function runTalosctl(
  * @param selectPatches - picks the patches that are also used
  * @throws AppError if the folder has no secrets or SOPS cannot decrypt them
  */
-async function withSecrets<T>(
+async function withDecryptedFolder<T>(
   folder: string,
   tools: RenderTools,
-  use: (plain: PlainFolder) => Promise<T>,
-  own: (all: readonly PatchFile[]) => readonly PatchFile[] = () => [],
+  use: (plain: PatchFolder) => Promise<T>,
+  selectPatches: (all: readonly PatchFile[]) => readonly PatchFile[] = () => [],
 ): Promise<T> {
   const list = await listFiles(folder, /\.ya?ml$/i, tools.signal);
   if ('problem' in list) throw new AppError('configuration', `${folder} cannot be read: ${list.problem}`);
   const files = await createFileReader()(list.files, tools.signal);
-  const plain = plainFolder(folder, files, list.mistakes);
+  const plain = parsePatchFolder(folder, files, list.mistakes);
   if (!plain) throw new AppError('configuration', `${folder} has no secrets.yaml`);
   const { file, problem } = plain.secrets;
   if (problem !== undefined) throw new AppError('configuration', `${file} cannot be read: ${problem}`);
-  const patches = own(plain.patches);
-  const encrypted = [plain.secrets, ...patches].filter(({ documents }) => hasSignature(documents));
+  const patches = selectPatches(plain.patches);
+  const encrypted = [plain.secrets, ...patches].filter(({ documents }) => hasSopsMetadata(documents));
   const texts: { path: string; text: string }[] = [];
-  for (const { path } of encrypted) texts.push({ path, text: await decrypted(path, { ...tools, folder }) });
-  return withTexts(texts, (pathOf) => {
-    const clear = <File extends { readonly path: string }>(one: File): File => ({
+  for (const { path } of encrypted) texts.push({ path, text: await decryptOrThrow(path, { ...tools, folder }) });
+  return withDecryptedFiles(texts, (pathOf) => {
+    const withDecryptedPath = <File extends { readonly path: string }>(one: File): File => ({
       ...one,
       path: pathOf(one.path),
     });
-    return use({ ...plain, secrets: clear(plain.secrets), patches: patches.map(clear) });
+    return use({ ...plain, secrets: withDecryptedPath(plain.secrets), patches: patches.map(withDecryptedPath) });
   });
 }
 
 /** Returns the values from `cluster.yaml`. Throws an AppError if one is missing. */
-function givenIn({ written }: PlainFolder) {
+function requireClusterValues({ written }: PatchFolder) {
   const { clusterName, endpoint, talosVersion, kubernetesVersion } = written;
   if (!clusterName || !endpoint || !talosVersion || !kubernetesVersion) {
     throw new AppError('configuration', 'cluster.yaml is incomplete: it needs name, endpoint and both versions');
@@ -91,14 +91,14 @@ function givenIn({ written }: PlainFolder) {
 }
 
 /** Validates a configuration and keeps it in a private file while `use` runs. Throws an AppError if it is invalid. */
-export const withChecked = <T>(
+export const withValidatedConfigFile = <T>(
   hostname: string,
   text: string,
   tools: RenderTools,
   use: (file: string) => Promise<T>,
 ): Promise<T> =>
   withPrivateFile(`${hostname}.yaml`, text, async (file) => {
-    const read = readDocuments(text);
+    const read = parseConfigDocuments(text);
     const open = 'documents' in read ? closeValues(read.documents, []).open : null;
     if (open) {
       const message = `the configuration of ${hostname} has no value for ${placeText(open)}`;
@@ -116,8 +116,8 @@ export const withChecked = <T>(
 /** Generates new secrets, or extracts them from a control plane's configuration. Throws an AppError on failure. */
 export function generateSecrets(contract: string, controlPlane: string | null, tools: RenderTools): Promise<string> {
   const baseArgs = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
-  const make = (more: readonly string[]): Promise<string> =>
-    runTalosctl([...baseArgs, ...more], 'the secrets cannot be generated', tools);
+  const make = (extraArgs: readonly string[]): Promise<string> =>
+    runTalosctl([...baseArgs, ...extraArgs], 'the secrets cannot be generated', tools);
   if (controlPlane === null) return make([]);
   return withPrivateFile('controlplane.yaml', controlPlane, (file) => make(['--from-controlplane-config', file]));
 }
@@ -125,7 +125,7 @@ export function generateSecrets(contract: string, controlPlane: string | null, t
 /** Generates a single-context talosconfig from the secrets file at this path. Throws an AppError on failure. */
 export function generateTalosconfig(
   secrets: string,
-  { clusterName, endpoint }: Pick<Given, 'clusterName' | 'endpoint'>,
+  { clusterName, endpoint }: Pick<GenConfigInputs, 'clusterName' | 'endpoint'>,
   tools: RenderTools,
 ): Promise<string> {
   const baseArgs = ['gen', 'config', '--with-secrets', secrets, '--output-types', 'talosconfig'];
@@ -139,33 +139,35 @@ export function generateTalosconfig(
  * @param running - the configuration of a control plane, if the machine joins its cluster
  * @throws AppError if talosctl refuses the folder
  */
-export async function withRendered<T>(
+export async function withRenderedConfig<T>(
   folder: string,
-  machine: RenderedMachine,
+  machine: MachineToRender,
   tools: RenderTools,
   use: (file: string) => Promise<T>,
   running: string | null = null,
 ): Promise<T> {
-  const generate = (plain: PlainFolder): Promise<string> => {
-    const missing = missingPatch(plain, plain.patches);
+  const generate = (plain: PatchFolder): Promise<string> => {
+    const missing = findUnreadablePatch(plain, plain.patches);
     if (missing) throw new AppError('configuration', missing.reason, missing.next);
-    const args = generateCommand(plain, plain.patches, machine.role, givenIn(plain));
+    const args = buildGenConfigArgs(plain, plain.patches, machine.role, requireClusterValues(plain));
     return runTalosctl(args, `the configuration of ${machine.hostname} cannot be generated`, tools);
   };
-  const make = async (plain: PlainFolder): Promise<string> => {
+  const make = async (plain: PatchFolder): Promise<string> => {
     if (running === null) return generate(plain);
-    const accepted = acceptedSecrets(await readFile(plain.secrets.path, 'utf8'));
-    const made = await (accepted === null
+    const accepted = fillSecretsPlaceholders(await readFile(plain.secrets.path, 'utf8'));
+    const generated = await (accepted === null
       ? generate(plain)
       : withPrivateFile('secrets.yaml', accepted, (path) =>
           generate({ ...plain, secrets: { ...plain.secrets, path } }),
         ));
-    return withClusterSecrets(made, running, accepted !== null);
+    return withClusterSecrets(generated, running, accepted !== null);
   };
-  const text = await withSecrets(folder, tools, make, (all) => patchesFor(all, machine));
-  return withChecked(machine.hostname, text, tools, use);
+  const text = await withDecryptedFolder(folder, tools, make, (all) => listPatchesForNode(all, machine));
+  return withValidatedConfigFile(machine.hostname, text, tools, use);
 }
 
 /** Generates a single-context talosconfig for the folder's cluster. Throws an AppError on failure. */
 export const renderTalosconfig = (folder: string, tools: RenderTools): Promise<string> =>
-  withSecrets(folder, tools, (plain) => generateTalosconfig(plain.secrets.path, givenIn(plain), tools));
+  withDecryptedFolder(folder, tools, (plain) =>
+    generateTalosconfig(plain.secrets.path, requireClusterValues(plain), tools),
+  );

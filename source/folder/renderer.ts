@@ -3,15 +3,15 @@ import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { isSecretText } from '../domain/tabs/resources.ts';
-import type { LocalProgram, RunProgram } from '../talosctl/child.ts';
-import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
-import { inPrivateFolder } from '../talosctl/private-file.ts';
+import type { LocalProgram, ProgramRunner } from '../talosctl/child.ts';
+import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { withPrivateFolder } from '../talosctl/private-file.ts';
 import type { CallResult } from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
-import { clip } from '../text/width.ts';
+import { truncate } from '../text/width.ts';
 
 /** Holds the configuration that a program printed, or the reason why there is none. */
-export type Rendered =
+export type RenderOutcome =
   | { readonly documents: readonly ConfigurationDocument[] }
   | {
       readonly reason: string;
@@ -32,20 +32,20 @@ interface DecryptedFile {
  * Writes the decrypted texts to a private folder, for programs that cannot read the encrypted files.
  * @param use - receives a function that maps each encrypted file's path to its copy, and leaves other paths unchanged
  */
-export function withTexts<T>(
+export function withDecryptedFiles<T>(
   files: readonly DecryptedFile[],
   use: (pathOf: (path: string) => string) => Promise<T>,
 ): Promise<T> {
   if (files.length === 0) return use((path) => path);
-  return inPrivateFolder(async (place) => {
-    const paths = new Map(files.map(({ path }, index) => [path, join(place, `${index || ''}${basename(path)}`)]));
+  return withPrivateFolder(async (directory) => {
+    const paths = new Map(files.map(({ path }, index) => [path, join(directory, `${index || ''}${basename(path)}`)]));
     for (const { path, text } of files) await writeFile(paths.get(path) ?? '', text, { mode: 0o600 });
     return use((path) => paths.get(path) ?? path);
   });
 }
 
 /** Describes one run of a program that prints a configuration. */
-interface Rendering {
+interface RenderRequest {
   readonly program: Omit<LocalProgram, 'signal'>;
   /** This identifies the state of all inputs. The program is not run again while it stays the same. */
   readonly state: string;
@@ -56,7 +56,7 @@ interface Rendering {
 }
 
 /** The task runs once for each key. */
-interface Making<T> {
+interface CachedTask<T> {
   readonly key: string;
   make(): Promise<T>;
   hasFailed(made: T): boolean;
@@ -64,29 +64,29 @@ interface Making<T> {
 
 export interface Renderer {
   /** The output is cached in memory. */
-  render(rendering: Rendering, signal: AbortSignal): Promise<Rendered>;
+  render(request: RenderRequest, signal: AbortSignal): Promise<RenderOutcome>;
   /** Caches a task that runs several programs or renders all nodes at once. */
-  keep<T>(making: Making<T>, signal: AbortSignal): Promise<T>;
+  keep<T>(task: CachedTask<T>, signal: AbortSignal): Promise<T>;
   /** Returns true if the task with this key has finished or is running. */
   knows(key: string): boolean;
   /** Drops the cached results that have not been requested since the last call. */
-  tidy(): void;
+  prune(): void;
   /** Drops the failed results from the cache. */
   retryFailures(): void;
   forget(): void;
 }
 
 /** Each render runs in its own process. */
-const atOnce = 2;
+const maxParallelRenders = 2;
 
-export function createRenderer(run: RunProgram): Renderer {
-  const known = new Map<string, Promise<unknown>>();
+export function createRenderer(run: ProgramRunner): Renderer {
+  const cache = new Map<string, Promise<unknown>>();
   const used = new Set<string>();
   const failed = new Set<string>();
-  const turn = pLimit(atOnce);
+  const limit = pLimit(maxParallelRenders);
 
-  function runProgram({ program, decrypted = [] }: Rendering, signal: AbortSignal): Promise<CallResult> {
-    return withTexts(decrypted, (pathOf) => {
+  function runProgram({ program, decrypted = [] }: RenderRequest, signal: AbortSignal): Promise<CallResult> {
+    return withDecryptedFiles(decrypted, (pathOf) => {
       // The path of a patch is prefixed with "@".
       const words = program.arguments.map((word) =>
         word.startsWith('@') ? `@${pathOf(word.slice(1))}` : pathOf(word),
@@ -95,56 +95,56 @@ export function createRenderer(run: RunProgram): Renderer {
     });
   }
 
-  async function start(rendering: Rendering, signal: AbortSignal): Promise<Rendered> {
-    const response = await runProgram(rendering, signal);
-    const reason = rendering.getFailureReason(response);
+  async function start(request: RenderRequest, signal: AbortSignal): Promise<RenderOutcome> {
+    const response = await runProgram(request, signal);
+    const reason = request.getFailureReason(response);
     if (reason !== null) {
       return {
         reason,
         line: null,
         isRefusal: response.failure === null,
-        unknownField: unknownField(sanitizeText(response.stderr)),
+        unknownField: parseUnknownField(sanitizeText(response.stderr)),
       };
     }
-    const read = readDocuments(response.stdout);
+    const read = parseConfigDocuments(response.stdout);
     return 'documents' in read ? read : { ...read, reason: `its output: ${read.reason}` };
   }
 
-  function keep<T>({ key, make, hasFailed }: Making<T>, signal: AbortSignal): Promise<T> {
+  function keep<T>({ key, make, hasFailed }: CachedTask<T>, signal: AbortSignal): Promise<T> {
     used.add(key);
-    const before = known.get(key);
+    const before = cache.get(key);
     if (before) return before as Promise<T>;
-    const made = turn(make).then((result) => {
+    const made = limit(make).then((result) => {
       // The result of an aborted program is not cached.
-      if (signal.aborted) known.delete(key);
+      if (signal.aborted) cache.delete(key);
       else if (hasFailed(result)) failed.add(key);
       return result;
     });
-    known.set(key, made);
+    cache.set(key, made);
     return made;
   }
 
   return {
     keep,
-    knows: (key) => known.has(key),
-    render(rendering, signal) {
-      const { file, arguments: words, folder } = rendering.program;
-      const making: Making<Rendered> = {
-        key: JSON.stringify([file, words, folder, rendering.state]),
-        make: () => start(rendering, signal),
+    knows: (key) => cache.has(key),
+    render(request, signal) {
+      const { file, arguments: words, folder } = request.program;
+      const task: CachedTask<RenderOutcome> = {
+        key: JSON.stringify([file, words, folder, request.state]),
+        make: () => start(request, signal),
         hasFailed: (result) => !('documents' in result),
       };
-      return keep(making, signal);
+      return keep(task, signal);
     },
-    tidy() {
-      for (const key of known.keys()) if (!used.has(key)) known.delete(key);
+    prune() {
+      for (const key of cache.keys()) if (!used.has(key)) cache.delete(key);
       used.clear();
     },
     retryFailures() {
-      for (const key of failed) known.delete(key);
+      for (const key of failed) cache.delete(key);
       failed.clear();
     },
-    forget: () => known.clear(),
+    forget: () => cache.clear(),
   };
 }
 
@@ -154,14 +154,14 @@ const maxErrorLength = 300;
 const secretTokenPattern = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
 
 /** talosctl prints this even when it uses the given secrets. */
-const noFault = /^generating PKI and tokens$/;
+const harmlessLinePattern = /^generating PKI and tokens$/;
 
 /** Returns the path (e.g. "machine.sysctl") of the first field that talosctl lists as YAML below its message. */
-function unknownField(stderr: string): string | null {
-  const listed = /unknown keys? found during decoding:\n([\s\S]*)/.exec(stderr)?.[1] ?? '';
+function parseUnknownField(stderr: string): string | null {
+  const fieldList = /unknown keys? found during decoding:\n([\s\S]*)/.exec(stderr)?.[1] ?? '';
   const path: string[] = [];
   let indent = -1;
-  for (const line of listed.split('\n')) {
+  for (const line of fieldList.split('\n')) {
     const [, space = '', name] = /^( *(?:- )?)["']?([^\s"':]+)["']?:/.exec(line) ?? [];
     if (name === undefined || space.length <= indent) break;
     path.push(name);
@@ -179,29 +179,29 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
   const [line, next] = text
     .split('\n')
     .map(sanitizeLine)
-    .filter((one) => one !== '' && !noFault.test(one));
+    .filter((one) => one !== '' && !harmlessLinePattern.test(one));
   if (line === undefined) return null;
   const cause = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
   const hidden = secrets
     .reduce((words, secret) => words.replaceAll(secret, '…'), cause)
     .replace(secretTokenPattern, '…')
     .replace(/unknown keys? found during decoding:$/, (words) => {
-      const field = unknownField(text);
+      const field = parseUnknownField(text);
       return field === null ? words : `unknown field ${field}`;
     });
   return isSecretText(hidden)
     ? 'its message has a secret in it: run it yourself to read it'
-    : clip(hidden, maxErrorLength);
+    : truncate(hidden, maxErrorLength);
 }
 
 /** Matches the errors that age, GnuPG and similar programs print when they have no terminal. */
-const noTerminal = /\/dev\/tty|standard input is not a terminal|inappropriate ioctl for device/i;
+const noTerminalPattern = /\/dev\/tty|standard input is not a terminal|inappropriate ioctl for device/i;
 
-export const wantsPassphrase = ({ failure, exitCode, stderr }: CallResult): boolean =>
-  !failure && exitCode !== 0 && noTerminal.test(stderr);
+export const isPassphraseError = ({ failure, exitCode, stderr }: CallResult): boolean =>
+  !failure && exitCode !== 0 && noTerminalPattern.test(stderr);
 
 /** Programs get no terminal, because talos-tui draws on it and several of them may run at once. */
-export const passphraseNeeded =
+export const passphraseNeededMessage =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
 /** Returns the reason why a program printed no configuration, or null if it succeeded. */
@@ -209,7 +209,7 @@ export function getRendererError(response: CallResult, secrets?: readonly string
   const { failure, exitCode, stderr } = response;
   if (failure) return failure.message;
   if (exitCode === 0) return null;
-  if (wantsPassphrase(response)) return passphraseNeeded;
+  if (isPassphraseError(response)) return passphraseNeededMessage;
   return extractSafeErrorLine(stderr, secrets) ?? `it exited with code ${exitCode}`;
 }
 

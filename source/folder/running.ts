@@ -33,11 +33,11 @@ export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
   hostname === null ? address : firstLabel(hostname);
 
 /** Returns true if a file or patch with this name is for the node. */
-export const isRunningNodeCalled = ({ hostname, address }: RunningNode, name: string): boolean =>
+export const hasRunningNodeName = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && [firstLabel(hostname), hostname].includes(name.toLowerCase()));
 
 /** `talosctl gen config` needs these besides secrets and patches, because its defaults are for a new cluster. */
-export interface Given {
+export interface GenConfigInputs {
   readonly clusterName: string;
   readonly endpoint: string;
   readonly talosVersion: string;
@@ -46,4 +46,4 @@ export interface Given {
 }
 
 /** The installer image is omitted, because each node has its own. */
-export type WrittenValues = Partial<Omit<Given, 'installImage'>>;
+export type ClusterValues = Partial<Omit<GenConfigInputs, 'installImage'>>;

@@ -1,68 +1,68 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import type { RunProgram } from '../talosctl/child.ts';
+import type { ProgramRunner } from '../talosctl/child.ts';
 import { AppError } from '../text/errors.ts';
-import { upwards } from './find-folder.ts';
-import { getRendererError, wantsPassphrase } from './renderer.ts';
+import { listFoldersUpToRepoRoot } from './find-folder.ts';
+import { getRendererError, isPassphraseError } from './renderer.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-export const hasSignature = (documents: Documents): boolean => documents.some(({ value }) => 'sops' in value);
+export const hasSopsMetadata = (documents: Documents): boolean => documents.some(({ value }) => 'sops' in value);
 
 /** The values in the returned documents may still be encrypted. */
-export const withoutSignature = (documents: Documents): Documents =>
+export const withoutSopsMetadata = (documents: Documents): Documents =>
   documents.map(({ value: { sops: _sops, ...value }, ...rest }) => ({ ...rest, value }));
 
 /** The timeout is long because a key may be stored in a cloud service. */
-const timeoutMs = 60_000;
+const sopsTimeoutMs = 60_000;
 
 interface SopsTools {
-  readonly run: RunProgram;
+  readonly run: ProgramRunner;
   readonly signal: AbortSignal;
   /** SOPS runs in this folder. The default is the file's folder. */
   readonly folder?: string;
 }
 
-const sops = (file: string, flags: readonly string[], tools: SopsTools) => {
+const runSops = (file: string, flags: readonly string[], tools: SopsTools) => {
   const { run, signal, folder = path.dirname(file) } = tools;
-  return run({ file: 'sops', arguments: [...flags, file], folder, timeoutMs, signal });
+  return run({ file: 'sops', arguments: [...flags, file], folder, timeoutMs: sopsTimeoutMs, signal });
 };
 
 /** Encrypts the file in place if there is a `.sops.yaml`. Returns false if the file was left unchanged. */
 export async function encryptIfSetUp(file: string, tools: SopsTools): Promise<boolean> {
-  const folders = await upwards(path.dirname(file));
+  const folders = await listFoldersUpToRepoRoot(path.dirname(file));
   if (!folders.some((one) => existsSync(path.join(one, '.sops.yaml')))) return false;
-  return getRendererError(await sops(file, ['--encrypt', '--in-place'], tools)) === null;
+  return getRendererError(await runSops(file, ['--encrypt', '--in-place'], tools)) === null;
 }
 
-export const keyMissing = {
+export const missingKeyFailure = {
   reason: 'encrypted with SOPS, and the key is missing',
   next: 'Give SOPS the key, e.g. with SOPS_AGE_KEY_FILE, and start talos-tui again.',
 };
 
 /** Without the key, SOPS and the programs that use it print a long list of what they tried. */
-export const lacksKey = (stderr: string): boolean =>
+export const isMissingKeyError = (stderr: string): boolean =>
   /0 successful groups required|(?:error getting|failed to get) (?:the )?data key|no identity matched/i.test(stderr);
 
 /** Returns the file's text, or the reason why it could not be decrypted. */
-export async function decrypt(
+export async function decryptWithSops(
   file: string,
   tools: SopsTools,
 ): Promise<{ readonly text: string } | { readonly reason: string; readonly next?: string }> {
-  const result = await sops(file, ['--decrypt'], tools);
+  const result = await runSops(file, ['--decrypt'], tools);
   const failure = getRendererError(result);
   if (failure === null) return { text: result.stdout };
-  const isKeyMissing = !wantsPassphrase(result) && lacksKey(result.stderr);
-  return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${failure}` };
+  const isKeyMissing = !isPassphraseError(result) && isMissingKeyError(result.stderr);
+  return isKeyMissing ? missingKeyFailure : { reason: `cannot be decrypted: ${failure}` };
 }
 
 /** @throws AppError with the reason that SOPS gave */
-export async function decrypted(file: string, tools: SopsTools): Promise<string> {
-  const outcome = await decrypt(file, tools);
+export async function decryptOrThrow(file: string, tools: SopsTools): Promise<string> {
+  const outcome = await decryptWithSops(file, tools);
   if ('text' in outcome) return outcome.text;
   const name = path.basename(file);
-  const message = outcome === keyMissing ? `is ${outcome.reason}` : outcome.reason;
+  const message = outcome === missingKeyFailure ? `is ${outcome.reason}` : outcome.reason;
   const next = outcome.next ?? `Check that \`sops --decrypt ${name}\` works in this folder.`;
   throw new AppError('configuration', `${name} ${message}`, next);
 }

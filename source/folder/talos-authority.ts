@@ -2,9 +2,9 @@ import type { TalosKeyPair } from '../config/client-certificate.ts';
 import { readConfigurationFile } from '../config/read-file.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
-import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
-import { decrypted } from './sops.ts';
+import { decryptOrThrow } from './sops.ts';
 
 /**
  * Reads the Talos CA and its key, all that a new talosconfig needs, from the cluster's secrets or a control plane's
@@ -13,17 +13,17 @@ import { decrypted } from './sops.ts';
  */
 export async function readTalosAuthority(
   { path, isEncrypted, isConfiguration }: SecretsFile,
-  tools: Parameters<typeof decrypted>[1],
+  tools: Parameters<typeof decryptOrThrow>[1],
 ): Promise<TalosKeyPair> {
-  const text = isEncrypted ? await decrypted(path, tools) : await readConfigurationFile(path, 'secrets file');
+  const text = isEncrypted ? await decryptOrThrow(path, tools) : await readConfigurationFile(path, 'secrets file');
   if (text === null) throw new AppError('configuration', `${path} does not exist`);
-  const read = readDocuments(text);
-  const place = isConfiguration ? ['machine', 'ca'] : ['certs', 'os'];
+  const read = parseConfigDocuments(text);
+  const caPath = isConfiguration ? ['machine', 'ca'] : ['certs', 'os'];
   const [crt, key] = ['crt', 'key'].map((name) =>
-    'documents' in read ? valueAt(read.documents, 'v1alpha1', ...place, name) : null,
+    'documents' in read ? valueAt(read.documents, 'v1alpha1', ...caPath, name) : null,
   );
   if (typeof crt !== 'string' || typeof key !== 'string') {
-    throw new AppError('configuration', `${path} has no certificate and key in ${place.join('.')}`);
+    throw new AppError('configuration', `${path} has no certificate and key in ${caPath.join('.')}`);
   }
   return { crt: crt.replace(/\s/g, ''), key };
 }

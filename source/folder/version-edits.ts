@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { FolderPlace, VersionEdit, VersionEdits } from '../domain/drift/drift-state.ts';
 import { parseVariables } from './forms/fill.ts';
-import { replaceTexts } from './write.ts';
+import { replaceFileContents } from './write.ts';
 
 /** Pairs a version in the folder with the version that is running. */
-export interface NewVersion {
+export interface VersionUpdate {
   /** The location has the file's full path. */
   readonly place: FolderPlace;
   /** `from` and `to` are versions without a "v", or schematic IDs. */
@@ -15,54 +15,54 @@ export interface NewVersion {
 }
 
 /** These files define the variables that templates use. */
-const variableFiles = ['.env', 'talenv.yaml', 'talenv.yml'];
+const variableFileNames = ['.env', 'talenv.yaml', 'talenv.yml'];
 
 /** Returns the line with the new version, or null if it lacks the old version or is pinned to a digest. */
-function changed(line: string, { from, to }: NewVersion): string | null {
+function replaceVersion(line: string, { from, to }: VersionUpdate): string | null {
   const old = new RegExp(`(?<![\\d.])${from.replaceAll('.', '\\.')}(?![\\d.-]*\\d)`);
   return old.test(line) && !line.includes('@sha256:') ? line.replace(old, to) : null;
 }
 
 /** The capture group makes `split` keep the line endings, so each line is followed by its own. */
-const lineEnd = /(\r\n|\n|\r)/;
+const lineEndPattern = /(\r\n|\n|\r)/;
 
 /** Reads each file once. A file that is not UTF-8 is treated as empty, because editing it would lose bytes. */
-function createTexts(folder: string) {
+function createTextCache(folder: string) {
   const known = new Map<string, string>();
   return {
     known,
     async lines(file: string): Promise<readonly string[]> {
-      const below = path.relative(folder, file);
-      const bytes = known.has(below) ? null : await readFile(file).catch(() => null);
-      const text = known.get(below) ?? (bytes && isUtf8(bytes) ? bytes.toString() : '');
-      known.set(below, text);
-      return text.split(lineEnd).filter((_, index) => index % 2 === 0);
+      const relativePath = path.relative(folder, file);
+      const bytes = known.has(relativePath) ? null : await readFile(file).catch(() => null);
+      const text = known.get(relativePath) ?? (bytes && isUtf8(bytes) ? bytes.toString() : '');
+      known.set(relativePath, text);
+      return text.split(lineEndPattern).filter((_, index) => index % 2 === 0);
     },
   };
 }
 
 /** Finds the lines that need a newer version. Files signed by SOPS are left alone. */
-export async function findEdits(folder: string, versions: readonly NewVersion[]): Promise<VersionEdits> {
-  const texts = createTexts(folder);
+export async function findVersionEdits(folder: string, versions: readonly VersionUpdate[]): Promise<VersionEdits> {
+  const texts = createTextCache(folder);
   const edits = new Map<string, VersionEdit>();
 
-  async function tryAt(place: FolderPlace, version: NewVersion): Promise<boolean> {
-    const lines = await texts.lines(place.file);
-    const before = lines[place.line - 1] ?? '';
-    const file = path.relative(folder, place.file);
-    const key = `${file}:${place.line}`;
-    if (lines.some((line) => line.startsWith('sops:')) || changed(before, version) === null) return false;
+  async function tryAt(location: FolderPlace, version: VersionUpdate): Promise<boolean> {
+    const lines = await texts.lines(location.file);
+    const before = lines[location.line - 1] ?? '';
+    const file = path.relative(folder, location.file);
+    const key = `${file}:${location.line}`;
+    if (lines.some((line) => line.startsWith('sops:')) || replaceVersion(before, version) === null) return false;
     // A line with an image may get both a new version and a new schematic.
     const soFar = edits.get(key)?.after ?? before;
-    edits.set(key, { file, line: place.line, before, after: changed(soFar, version) ?? soFar });
+    edits.set(key, { file, line: location.line, before, after: replaceVersion(soFar, version) ?? soFar });
     return true;
   }
 
   /** Handles a template that uses a variable instead of the version itself. */
-  async function tryVariables(version: NewVersion): Promise<void> {
+  async function tryVariables(version: VersionUpdate): Promise<void> {
     const lines = await texts.lines(version.place.file);
     const names = new Set((lines[version.place.line - 1] ?? '').match(/\w+/g));
-    for (const name of variableFiles) {
+    for (const name of variableFileNames) {
       const file = path.join(folder, name);
       const variables = parseVariables((await texts.lines(file)).join('\n'));
       for (const [variable, { line }] of variables) {
@@ -86,9 +86,9 @@ export async function findEdits(folder: string, versions: readonly NewVersion[])
  * Writes only the lines that were shown to the user, and returns the files that were written.
  * @throws a file system error, or an Error if a file has changed since it was read (nothing is written then)
  */
-export async function writeEdits({ folder, edits, texts }: VersionEdits): Promise<readonly string[]> {
+export async function writeVersionEdits({ folder, edits, texts }: VersionEdits): Promise<readonly string[]> {
   const changes = Object.entries(texts).map(([file, before]) => {
-    const parts = before.split(lineEnd);
+    const parts = before.split(lineEndPattern);
     for (const edit of edits.filter((one) => one.file === file)) parts[2 * (edit.line - 1)] = edit.after;
     return { path: path.join(folder, file), before, after: parts.join('') };
   });
@@ -97,6 +97,6 @@ export async function writeEdits({ folder, edits, texts }: VersionEdits): Promis
       throw new Error(`${path.relative(folder, file)} was changed since: check the lines again`);
     }
   }
-  await replaceTexts(changes);
+  await replaceFileContents(changes);
   return Object.keys(texts);
 }

@@ -1,21 +1,21 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { createFile, isThere, replaceFile } from '../config/private-file.ts';
+import { createFileAtomically, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import type { ConvertedFile } from '../domain/convert/conversion.ts';
-import type { RunProgram } from '../talosctl/child.ts';
+import type { ProgramRunner } from '../talosctl/child.ts';
 import { AppError } from '../text/errors.ts';
 
-type Change = NonNullable<ConvertedFile['change']>;
+type FileChange = NonNullable<ConvertedFile['change']>;
 
-const timeoutMs = 10_000;
+const gitTimeoutMs = 10_000;
 
 /** Neither talos-tui nor talosctl reads a file with this suffix as a configuration. */
 const getBackupPath = (file: string): string => `${file}.before-convert`;
 
 /** Finds the files that differ from the last commit: they are ignored, new, changed or not in a repository. */
-export async function uncommitted(
-  changes: readonly Change[],
-  run: RunProgram,
+export async function findUncommittedFiles(
+  changes: readonly FileChange[],
+  run: ProgramRunner,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const uncommittedFiles: string[] = [];
@@ -23,17 +23,17 @@ export async function uncommitted(
     // `git status` would miss links to elsewhere, other repositories, and whatever its settings hide.
     const args = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
     const folder = path.dirname(file);
-    const { exitCode, stdout } = await run({ file: 'git', arguments: args, folder, timeoutMs, signal });
+    const { exitCode, stdout } = await run({ file: 'git', arguments: args, folder, timeoutMs: gitTimeoutMs, signal });
     if (exitCode !== 0 || stdout !== before) uncommittedFiles.push(file);
   }
   return uncommittedFiles;
 }
 
-async function put(file: string, text: string): Promise<void> {
+async function overwriteFile(file: string, text: string): Promise<void> {
   // Writing to the link's target keeps a symbolic link intact.
   const real = await realpath(file);
   const { mode, uid, gid } = await stat(real);
-  await replaceFile(real, async (handle) => {
+  await replaceFileAtomically(real, async (handle) => {
     await handle.writeFile(text);
     // This keeps the file's owner under sudo. Other users may not be allowed to change it, so failure is ignored.
     await handle.chown(uid, gid).catch(() => {});
@@ -42,24 +42,24 @@ async function put(file: string, text: string): Promise<void> {
 }
 
 /** Replaces the contents of all the files or of none. File system errors are thrown. */
-export async function replaceTexts(changes: readonly Change[]): Promise<void> {
-  const done: Change[] = [];
+export async function replaceFileContents(changes: readonly FileChange[]): Promise<void> {
+  const done: FileChange[] = [];
   try {
     for (const change of changes) {
-      await put(change.path, change.after);
+      await overwriteFile(change.path, change.after);
       done.push(change);
     }
   } catch (error) {
-    await Promise.allSettled(done.map(({ path: file, before }) => put(file, before)));
+    await Promise.allSettled(done.map(({ path: file, before }) => overwriteFile(file, before)));
     throw error;
   }
 }
 
-async function freeName(file: string): Promise<string> {
+async function findFreeBackupPath(file: string): Promise<string> {
   const name = getBackupPath(file);
   for (let count = 1; ; count++) {
     const one = count === 1 ? name : `${name}-${count}`;
-    if (!(await isThere(one))) return one;
+    if (!(await pathExists(one))) return one;
   }
 }
 
@@ -68,7 +68,10 @@ async function freeName(file: string): Promise<string> {
  * @param copied - the files whose old text is backed up next to them
  * @throws AppError if a file has changed since it was read, or a file system error
  */
-export async function writeChanges(changes: readonly Change[], copied: readonly string[]): Promise<readonly string[]> {
+export async function writeConvertedFiles(
+  changes: readonly FileChange[],
+  copied: readonly string[],
+): Promise<readonly string[]> {
   for (const { path: file, before } of changes) {
     if ((await readFile(file, 'utf8')) === before) continue;
     const message = `${path.basename(file)} has changed since it was read, so nothing was written.`;
@@ -77,10 +80,10 @@ export async function writeChanges(changes: readonly Change[], copied: readonly 
   const copies: string[] = [];
   for (const { path: file, before } of changes) {
     if (!copied.includes(file)) continue;
-    const copy = await freeName(file);
-    await createFile(copy, (handle) => handle.writeFile(before));
+    const copy = await findFreeBackupPath(file);
+    await createFileAtomically(copy, (handle) => handle.writeFile(before));
     copies.push(copy);
   }
-  await replaceTexts(changes);
+  await replaceFileContents(changes);
   return copies;
 }

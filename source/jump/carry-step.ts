@@ -6,31 +6,37 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { asSent } from '../talosctl/early-child.ts';
-import { dialThrough, openConnectProxy } from './dial.ts';
-import { sshFailure } from './failures.ts';
-import { type Carried, findLiveControlSocket, type SshTarget, sessionArguments } from './jump-host.ts';
-import { behindMark, createMarkFilter, fileLines } from './scripts.ts';
-import { runThere, talosconfigText } from './session.ts';
-import { beginLine, createFrameReader, endLine, followLine, forgetLine } from './step-scripts.ts';
+import { rawOutputEnvironment } from '../talosctl/early-child.ts';
+import { dialViaJumpHost, openConnectProxy } from './dial.ts';
+import { classifySshFailure } from './failures.ts';
+import { buildSessionArgs, findLiveControlSocket, type JumpStepRequest, type SshTarget } from './jump-host.ts';
+import { createMarkerFilter, encodeFileLines, getOutputAfterMarker } from './scripts.ts';
+import { readTalosconfigText, runRemoteCommand } from './session.ts';
+import {
+  buildCleanupStepCommand,
+  buildFollowStepCommand,
+  buildStartStepCommand,
+  buildStopStepCommand,
+  createFrameReader,
+} from './step-scripts.ts';
 
 /** Retries continue for as long as the step's result can still be retrieved. */
-const pauseMs = 3000;
+const retryDelayMs = 3000;
 const maxCleanupAttempts = 5;
 /** The supervisor passes the step's input on this descriptor. */
-const inputDescriptor = 3;
-const kept = 8192;
-const pause = () => new Promise((resolve) => setTimeout(resolve, pauseMs));
+const inputFileDescriptor = 3;
+const maxStderrLength = 8192;
+const waitBeforeRetry = () => new Promise((resolve) => setTimeout(resolve, retryDelayMs));
 
 const printError = (text: string): void => void writeSync(2, `${text}\n`);
 
-type RemoteStep = Extract<Carried, { mode: 'remote' }>;
+type RemoteStep = Extract<JumpStepRequest, { mode: 'remote' }>;
 
 /**
  * Uses the connection of a running talos-tui, or else a separate login. A refused login means that a password is
  * needed, and more attempts could lock the account, so it then waits for a talos-tui connection.
  */
-function createAccess(sshTarget: SshTarget) {
+function createJumpHostAccess(sshTarget: SshTarget) {
   let isRefused = false;
   return {
     /** Returns null if there is no usable connection. */
@@ -41,26 +47,28 @@ function createAccess(sshTarget: SshTarget) {
     },
     /** Records that ssh itself failed with this output. */
     failed(sshOutput: string): void {
-      isRefused ||= !sshFailure(sshTarget.host.destination, sshOutput).isWorthAnotherTry;
+      isRefused ||= !classifySshFailure(sshTarget.host.destination, sshOutput).isRetryable;
     },
   };
 }
 
-type Access = ReturnType<typeof createAccess>;
+type JumpHostAccess = ReturnType<typeof createJumpHostAccess>;
 
 /** Retries until the step has definitely started, which happens only once. Returns false if it cannot start. */
-async function begin(
-  access: Access,
+async function startRemoteStep(
+  access: JumpHostAccess,
   { step, program, arguments: args, talosconfig, hasInput }: RemoteStep,
 ): Promise<boolean> {
   const input = [
-    fileLines(talosconfig === null ? '' : talosconfigText(talosconfig)),
-    fileLines(hasInput ? readFileSync(inputDescriptor, 'utf8') : ''),
+    encodeFileLines(talosconfig === null ? '' : readTalosconfigText(talosconfig)),
+    encodeFileLines(hasInput ? readFileSync(inputFileDescriptor, 'utf8') : ''),
   ].join('');
   for (;;) {
     const sshTarget = access.sshTarget();
     if (sshTarget) {
-      const { exitCode, stderr } = await runThere(sshTarget, beginLine(step, program, args), { input });
+      const { exitCode, stderr } = await runRemoteCommand(sshTarget, buildStartStepCommand(step, program, args), {
+        input,
+      });
       if (exitCode === 0) return true;
       if (exitCode !== 255) {
         printError(`the jump host cannot start it: ${stderr.trim()}`);
@@ -68,22 +76,26 @@ async function begin(
       }
       access.failed(stderr);
     }
-    await pause();
+    await waitBeforeRetry();
   }
 }
 
 /** Streams the step's output from the last position until the step ends or the connection is lost. */
-function follow(access: Access, step: string, known: { out: number; err: number }): Promise<number | null> {
+function followRemoteOutput(
+  access: JumpHostAccess,
+  step: string,
+  offsets: { out: number; err: number },
+): Promise<number | null> {
   const sshTarget = access.sshTarget();
   if (!sshTarget) return Promise.resolve(null);
   return new Promise((resolve) => {
-    const ssh = spawn('ssh', [...sessionArguments(sshTarget), followLine(step, known)], {
+    const ssh = spawn('ssh', [...buildSessionArgs(sshTarget), buildFollowStepCommand(step, offsets)], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let code: number | null = null;
     let sshOutput = '';
     ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      sshOutput = (sshOutput + chunk).slice(-kept);
+      sshOutput = (sshOutput + chunk).slice(-maxStderrLength);
     });
     const read = createFrameReader((frame) => {
       // The result is unknown, so this is reported as a killed talosctl. The cluster's state shows what happened.
@@ -91,48 +103,54 @@ function follow(access: Access, step: string, known: { out: number; err: number 
       else if (frame.kind === 'exit') code = frame.code;
       else {
         writeSync(frame.kind === 'out' ? 1 : 2, frame.bytes);
-        known[frame.kind] += frame.bytes.length;
+        offsets[frame.kind] += frame.bytes.length;
       }
     });
-    const filter = createMarkFilter();
+    const filter = createMarkerFilter();
     ssh.stdout.on('data', (chunk: Buffer) => read(filter(chunk)));
     ssh.on('error', () => resolve(null));
     ssh.on('close', (exitCode) => {
-      if (exitCode === 255) access.failed(behindMark(sshOutput));
+      if (exitCode === 255) access.failed(getOutputAfterMarker(sshOutput));
       resolve(code);
     });
   });
 }
 
-async function carryThere(carried: RemoteStep): Promise<number> {
+async function runStepRemotely(carried: RemoteStep): Promise<number> {
   const { step } = carried;
-  const access = createAccess(carried.sshTarget);
+  const access = createJumpHostAccess(carried.sshTarget);
   /** Returns true if the command reached the jump host. */
   const run = async (line: string): Promise<boolean> => {
     const sshTarget = access.sshTarget();
-    return sshTarget !== null && (await runThere(sshTarget, line)).exitCode !== 255;
+    return sshTarget !== null && (await runRemoteCommand(sshTarget, line)).exitCode !== 255;
   };
   // When the user stops the step, the signal is passed on to talosctl, and this program waits until it exits.
-  process.on('SIGTERM', () => void run(endLine(step)));
-  if (!(await begin(access, carried))) return 1;
-  const known = { out: 0, err: 0 };
+  process.on('SIGTERM', () => void run(buildStopStepCommand(step)));
+  if (!(await startRemoteStep(access, carried))) return 1;
+  const offsets = { out: 0, err: 0 };
   for (;;) {
-    const code = await follow(access, step, known);
+    const code = await followRemoteOutput(access, step, offsets);
     if (code !== null) {
       // The connection may have just dropped. Cleanup is retried only a few times, so the exit code is not held up.
-      for (let tries = 1; !(await run(forgetLine(step))) && tries < maxCleanupAttempts; tries++) await pause();
+      for (let tries = 1; !(await run(buildCleanupStepCommand(step))) && tries < maxCleanupAttempts; tries++)
+        await waitBeforeRetry();
       return code;
     }
-    await pause();
+    await waitBeforeRetry();
   }
 }
 
-async function carryThrough({ sshTarget, program, arguments: args, hasInput }: Extract<Carried, { mode: 'forward' }>) {
-  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
+async function runStepForwarded({
+  sshTarget,
+  program,
+  arguments: args,
+  hasInput,
+}: Extract<JumpStepRequest, { mode: 'forward' }>) {
+  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
   return new Promise<number>((resolve) => {
     const talosctl = spawn(program, args, {
-      stdio: ['ignore', 'inherit', 'inherit', ...(hasInput ? [inputDescriptor] : [])],
-      env: { ...process.env, ...asSent, ...proxy.environment },
+      stdio: ['ignore', 'inherit', 'inherit', ...(hasInput ? [inputFileDescriptor] : [])],
+      env: { ...process.env, ...rawOutputEnvironment, ...proxy.environment },
     });
     process.on('SIGTERM', () => talosctl.kill('SIGTERM'));
     talosctl.on('error', ({ message }) => {
@@ -143,5 +161,5 @@ async function carryThrough({ sshTarget, program, arguments: args, hasInput }: E
   });
 }
 
-const carried: Carried = JSON.parse(process.argv[2] ?? '');
-process.exit(await (carried.mode === 'remote' ? carryThere(carried) : carryThrough(carried)));
+const stepRequest: JumpStepRequest = JSON.parse(process.argv[2] ?? '');
+process.exit(await (stepRequest.mode === 'remote' ? runStepRemotely(stepRequest) : runStepForwarded(stepRequest)));

@@ -3,16 +3,16 @@ import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
-import { type SshTarget, throughArguments } from './jump-host.ts';
+import { buildTunnelArgs, type SshTarget } from './jump-host.ts';
 
-const kept = 1024;
+const maxStderrLength = 1024;
 
 /**
  * Returns a connection from the jump host to this address at once. If connecting fails, the stream emits an error.
  * @param to - "host:port", with an IPv6 address in brackets
  */
-export function dialThrough(sshTarget: SshTarget, to: string): Duplex {
-  const ssh = spawn('ssh', throughArguments(sshTarget, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+export function dialViaJumpHost(sshTarget: SshTarget, to: string): Duplex {
+  const ssh = spawn('ssh', buildTunnelArgs(sshTarget, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({
@@ -28,7 +28,7 @@ export function dialThrough(sshTarget: SshTarget, to: string): Duplex {
     if (!stream.push(chunk)) ssh.stdout.pause();
   });
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-    stderrTail = (stderrTail + chunk).slice(-kept);
+    stderrTail = (stderrTail + chunk).slice(-maxStderrLength);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   ssh.stdin.on('error', () => {});
@@ -52,7 +52,7 @@ interface ConnectProxy {
   close(): void;
 }
 
-const user = 'talos-tui';
+const proxyUserName = 'talos-tui';
 
 /**
  * With a proxy, talosctl still addresses the endpoint by its real name or address, so its certificate stays valid
@@ -62,7 +62,7 @@ const user = 'talos-tui';
  */
 export async function openConnectProxy(dial: (to: string) => Duplex): Promise<ConnectProxy> {
   const password = randomBytes(18).toString('hex');
-  const expected = Buffer.from(`Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
+  const expected = Buffer.from(`Basic ${Buffer.from(`${proxyUserName}:${password}`).toString('base64')}`);
   const server = createServer((_, response) => response.writeHead(405).end());
   const open = new Set<Duplex>();
   server.on('connect', ({ url = '', headers }, client) => {
@@ -71,23 +71,23 @@ export async function openConnectProxy(dial: (to: string) => Duplex): Promise<Co
       client.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
       return;
     }
-    const there = dial(url);
-    open.add(there);
+    const upstream = dial(url);
+    open.add(upstream);
     client.write('HTTP/1.1 200 Connection established\r\n\r\n');
-    client.pipe(there).pipe(client);
+    client.pipe(upstream).pipe(client);
     const end = (): void => {
-      open.delete(there);
-      there.destroy();
+      open.delete(upstream);
+      upstream.destroy();
       client.destroy();
     };
-    for (const stream of [client, there]) stream.on('error', end).on('close', end);
+    for (const stream of [client, upstream]) stream.on('error', end).on('close', end);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(0, '127.0.0.1', resolve);
   });
   const { port } = server.address() as AddressInfo;
-  const proxy = `http://${user}:${password}@127.0.0.1:${port}`;
+  const proxy = `http://${proxyUserName}:${password}@127.0.0.1:${port}`;
   return {
     environment: { HTTPS_PROXY: proxy, https_proxy: proxy, NO_PROXY: '', no_proxy: '' },
     close() {

@@ -3,61 +3,61 @@ import { sanitizeLine } from '../text/sanitize.ts';
 
 /** Explains why ssh could not connect, and says whether to retry without the user. */
 export interface SshFailure extends Failure {
-  readonly isWorthAnotherTry: boolean;
+  readonly isRetryable: boolean;
 }
 
 /** These causes of a closed connection are known without reading ssh's output. */
-export type SshCause = 'not-started' | 'no-commands' | 'no-space' | 'silent';
+export type SshFailureCause = 'not-started' | 'no-commands' | 'no-space' | 'silent';
 
 /** ssh prints this if the server refuses a session, e.g. with `MaxSessions 0` (OpenSSH, channels.c). */
-export const refusedSession = /open failed/;
+export const refusedSessionPattern = /open failed/;
 
-interface Rule {
-  readonly cause?: SshCause;
+interface SshFailureRule {
+  readonly cause?: SshFailureCause;
   readonly pattern?: RegExp;
   /** The message follows the words "the jump host NAME". */
   readonly message: string;
   /** @param wasUp - true if the jump host was connected earlier in this run */
   readonly hint: (destination: string, wasUp: boolean) => string | null;
   /** This is false if the user must act first, because repeated refused logins may lock the account. */
-  readonly isWorthAnotherTry: boolean;
+  readonly isRetryable: boolean;
 }
 
 /** The patterns match messages of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), most specific first. */
-const rules: readonly Rule[] = [
+const sshFailureRules: readonly SshFailureRule[] = [
   {
     cause: 'no-space',
     message: 'has no space in /tmp for the talosconfig, or /tmp is not writable',
     hint: () =>
       'free some space there, set jumpHost.talosconfig in config.json to a talosconfig on the jump host, or use --jump-mode forward',
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     cause: 'no-commands',
-    pattern: refusedSession,
+    pattern: refusedSessionPattern,
     message: 'accepts the login, but runs no commands',
     hint: (destination) =>
       `the account needs a shell there: \`ssh ${destination} echo hello\` must print hello. --jump-mode forward works without a shell`,
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     cause: 'not-started',
     message: 'cannot be reached: ssh cannot be started on this machine',
     hint: (destination) => `install the OpenSSH client and check that \`ssh ${destination}\` works`,
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED|host key .* has changed/i,
     message: 'has a different host key than before',
     hint: (destination) =>
       `another machine may be responding. If the machine was reinstalled, remove its old key with \`ssh-keygen -R HOST\`, then connect once with \`ssh ${destination}\``,
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     pattern: /Host key verification failed|No .* host key is known/i,
     message: 'has an unknown host key',
     hint: (destination) => `connect once with \`ssh ${destination}\` and check the key that it shows`,
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     pattern: /Permission denied|Too many authentication failures/i,
@@ -66,32 +66,32 @@ const rules: readonly Rule[] = [
       wasUp
         ? 'you can type a password or passphrase only before the screen opens: restart talos-tui, or add your key to the agent (`ssh-add`)'
         : `run \`ssh ${destination}\` for details; if your key has a passphrase, add it to the agent (\`ssh-add\`)`,
-    isWorthAnotherTry: false,
+    isRetryable: false,
   },
   {
     pattern: /Could not resolve hostname/i,
     message: 'has a name that cannot be resolved',
     hint: () => 'check jumpHost in config.json, or --jump, and your ssh configuration',
-    isWorthAnotherTry: true,
+    isRetryable: true,
   },
   {
     pattern: /No route to host|Network is unreachable/i,
     message: 'cannot be reached: no route',
     hint: () => null,
-    isWorthAnotherTry: true,
+    isRetryable: true,
   },
   {
     pattern: /Connection refused/i,
     message: 'refuses the connection: no ssh server there',
     hint: () => null,
-    isWorthAnotherTry: true,
+    isRetryable: true,
   },
   {
     cause: 'silent',
     pattern: /timed out|Timeout, server/i,
     message: 'is not responding',
     hint: () => null,
-    isWorthAnotherTry: true,
+    isRetryable: true,
   },
 ];
 
@@ -99,25 +99,25 @@ const rules: readonly Rule[] = [
  * @param stderr - the standard error of the ssh process that exited
  * @param wasUp - true if the jump host was connected earlier in this run
  */
-export function sshFailure(
+export function classifySshFailure(
   destination: string,
   stderr: string,
   wasUp = false,
-  cause: SshCause | null = null,
+  cause: SshFailureCause | null = null,
 ): SshFailure {
   const name = sanitizeLine(destination);
   const last = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
   const quoted = last === '' ? '' : `: ${last}`;
-  const rule = rules.find((one) => (cause === null ? one.pattern?.test(stderr) : one.cause === cause));
+  const rule = sshFailureRules.find((one) => (cause === null ? one.pattern?.test(stderr) : one.cause === cause));
   if (rule) {
-    const { message, hint, isWorthAnotherTry } = rule;
+    const { message, hint, isRetryable } = rule;
     return {
       kind: 'jump-host',
       message: `the jump host ${name} ${message}${cause === 'no-commands' ? quoted : ''}`,
       hint: hint(name, wasUp),
-      isWorthAnotherTry,
+      isRetryable,
     };
   }
   const message = `the connection to the jump host ${name} is lost${quoted}`;
-  return { kind: 'jump-host', message, hint: null, isWorthAnotherTry: true };
+  return { kind: 'jump-host', message, hint: null, isRetryable: true };
 }

@@ -23,7 +23,7 @@ export interface SshTarget {
  * Every connection must respond within 15 s, and user settings that would disturb a single command are off. Host trust,
  * keys, agents and ProxyJump still come from the user's configuration (ssh_config(5)).
  */
-const settings = [
+const commonSshOptions = [
   'ServerAliveInterval=5',
   'ServerAliveCountMax=3',
   'ConnectTimeout=15',
@@ -36,7 +36,8 @@ const settings = [
   'RequestTTY=no',
 ];
 
-const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((option) => ['-o', option]);
+const toOptionArguments = (options: readonly string[]): readonly string[] =>
+  options.flatMap((option) => ['-o', option]);
 
 const destinationArguments = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
@@ -73,14 +74,14 @@ const withoutSession = (overrides: readonly string[]): readonly string[] =>
  * Returns the arguments for the ssh process that all others share. The caller appends a command line.
  * @param isInteractive - ssh may prompt on the terminal for a password, a passphrase or trust in a new host
  */
-export function masterArguments(
+export function buildMasterArgs(
   { host, controlPath, overrides = [] }: SshTarget,
-  isAsking: boolean,
+  isInteractive: boolean,
 ): readonly string[] {
-  const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
+  const own = isInteractive ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   return [
-    ...asOptions([
-      ...settings,
+    ...toOptionArguments([
+      ...commonSshOptions,
       ...overrides,
       ...own,
       'ControlMaster=yes',
@@ -92,26 +93,29 @@ export function masterArguments(
 }
 
 /** An unused forwarding-only connection stays open this long. The health check runs more often than that. */
-const idleSeconds = 60;
+const idleTimeoutSeconds = 60;
 
 /** Returns the master's arguments for a connection that runs no commands. It goes into the background once connected. */
-export function bareArguments({ host, controlPath, overrides = [] }: SshTarget, isAsking: boolean): readonly string[] {
-  const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
-  const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
+export function buildForwardOnlyArgs(
+  { host, controlPath, overrides = [] }: SshTarget,
+  isInteractive: boolean,
+): readonly string[] {
+  const own = isInteractive ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
+  const shared = ['ControlMaster=yes', `ControlPersist=${idleTimeoutSeconds}`, `ControlPath=${controlPath}`];
   return [
-    ...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]),
+    ...toOptionArguments([...commonSshOptions, ...withoutSession(overrides), ...own, ...shared]),
     '-N',
     ...destinationArguments(host),
   ];
 }
 
 /** The order `exit` ends the background connection at once, and `stop` ends it when nobody uses it any more. */
-export function controlArguments({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
-  return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationArguments(host)];
+export function buildControlArgs({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
+  return [...toOptionArguments([`ControlPath=${controlPath}`]), '-O', order, ...destinationArguments(host)];
 }
 
 /** The caller appends a command line. The session opens its own connection if the shared one is gone. */
-export function sessionArguments({
+export function buildSessionArgs({
   host,
   controlPath,
   isOnlyShared = false,
@@ -119,18 +123,23 @@ export function sessionArguments({
 }: SshTarget): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
-  return [...asOptions([...settings, ...overrides, ...own, ...noOther]), ...destinationArguments(host)];
+  return [...toOptionArguments([...commonSshOptions, ...overrides, ...own, ...noOther]), ...destinationArguments(host)];
 }
 
 /** Returns the arguments that connect stdin and stdout to `to` ("host:port") through the jump host. */
-export function throughArguments({ host, controlPath, overrides = [] }: SshTarget, to: string): readonly string[] {
+export function buildTunnelArgs({ host, controlPath, overrides = [] }: SshTarget, to: string): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   // `-W` is itself a forwarding, so ClearAllForwardings must be left out.
-  const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));
-  return [...asOptions([...options, ...withoutSession(overrides), ...own]), '-W', to, ...destinationArguments(host)];
+  const options = commonSshOptions.filter((option) => !option.startsWith('ClearAllForwardings'));
+  return [
+    ...toOptionArguments([...options, ...withoutSession(overrides), ...own]),
+    '-W',
+    to,
+    ...destinationArguments(host),
+  ];
 }
 
-const random = 6;
+const mkdtempSuffixLength = 6;
 
 /**
  * Creates a private directory for a connection's socket. Its name depends on the host, so that a step that outlives one
@@ -143,24 +152,24 @@ export function makeControlFolder(parent: string, host: SshTarget['host']): stri
   return mkdtempSync(path.join(parent, `talos-tui-${hash.slice(0, 8)}-`));
 }
 
-export const controlPathIn = (folder: string): string => path.join(folder, 's');
+export const getControlSocketPath = (folder: string): string => path.join(folder, 's');
 
-const isOurs = (folder: string): boolean => lstatSync(folder).uid === process.getuid?.();
+const isOwnedByUser = (folder: string): boolean => lstatSync(folder).uid === process.getuid?.();
 
 /** Returns this socket, or else that of another talos-tui of this user to the same host, or null if neither exists. */
 export function findLiveControlSocket(own: string): string | null {
   if (existsSync(own)) return own;
   const folder = path.dirname(own);
   const parent = path.dirname(folder);
-  const alike = path.basename(folder).slice(0, -random);
+  const prefix = path.basename(folder).slice(0, -mkdtempSuffixLength);
   try {
     const folders = readdirSync(parent)
-      .filter((name) => name.startsWith(alike))
+      .filter((name) => name.startsWith(prefix))
       .map((name) => path.join(parent, name));
     return (
       folders
-        .filter(isOurs)
-        .map(controlPathIn)
+        .filter(isOwnedByUser)
+        .map(getControlSocketPath)
         .find((socket) => existsSync(socket)) ?? null
     );
   } catch {
@@ -170,7 +179,7 @@ export function findLiveControlSocket(own: string): string | null {
 }
 
 /** Describes a step that runs through the jump host (carry-step.ts). */
-export type Carried =
+export type JumpStepRequest =
   /** talosctl runs on the jump host, and continues if the connection is lost. */
   | {
       readonly mode: 'remote';

@@ -3,9 +3,15 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../domain/failure.ts';
 import type { Jump } from '../state/cluster.ts';
 import { whenIs } from '../state/pause.ts';
-import { type SshCause, sshFailure } from './failures.ts';
+import { classifySshFailure, type SshFailureCause } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
-import { isBareOnly, type Master, type MasterEvents, startBareMaster, startMaster } from './master.ts';
+import {
+  isCommandRefused,
+  type SshMaster,
+  type SshMasterEvents,
+  startForwardOnlyMaster,
+  startSshMaster,
+} from './master.ts';
 
 export type LinkState = Jump['state'];
 
@@ -18,7 +24,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
    * Connects for the first time, and resolves to `up` or `lost`.
    * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until then
    */
-  open(isAsking: boolean): Promise<LinkState>;
+  open(isInteractive: boolean): Promise<LinkState>;
   /** Resolves to `up` once connected, to the failure if the user must act, or to null if the signal aborts. */
   whenUp(signal: AbortSignal): Promise<'up' | Failure | null>;
   /** Pings the jump host now, and resolves once the state reflects the result. */
@@ -31,7 +37,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   close(): Promise<void>;
 }
 
-const pauses = [1, 2, 4, 8, 15, 30] as const;
+const retryDelaysSeconds = [1, 2, 4, 8, 15, 30] as const;
 const pingIntervalMs = 15_000;
 const pingTimeoutMs = 10_000;
 
@@ -46,54 +52,54 @@ async function waitForUp(store: StoreApi<LinkState>, signal: AbortSignal): Promi
   return signal.aborted ? null : getWaitResult(state);
 }
 
-async function nextState(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
+async function waitForStateChange(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
   const before = store.getState();
   await whenIs(store, (state) => state !== before, signal);
 }
 
 /** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */
-export function createLink(sshTarget: SshTarget, runsThere: boolean): SshLink {
+export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
   const { getState, subscribe } = store;
   const set = (state: LinkState): void => store.setState(state, true);
   const closing = new AbortController();
   const folder = `/tmp/talos-tui-${randomBytes(8).toString('hex')}`;
   let talosconfig: string | null = null;
-  let master: Master | null = null;
+  let master: SshMaster | null = null;
   let timer: NodeJS.Timeout | undefined;
   let tries = 0;
   let wasUp = false;
   /** This is true if the jump host runs no commands, so the connection is held open without one. */
-  let isBare = false;
+  let isForwardOnly = false;
   /** This pings the jump host. It is null while a ping is waiting for its response. */
   let check: (() => void) | null = null;
 
-  function later(ms: number, run: () => void): void {
+  function schedule(ms: number, run: () => void): void {
     clearTimeout(timer);
     timer = setTimeout(run, ms);
   }
 
-  function lose(output: string, cause: SshCause | null): void {
+  function handleDisconnect(output: string, cause: SshFailureCause | null): void {
     clearTimeout(timer);
     master = null;
     if (closing.signal.aborted) return;
-    const { isWorthAnotherTry, ...failure } = sshFailure(sshTarget.host.destination, output, wasUp, cause);
-    const pause = pauses[Math.min(tries++, pauses.length - 1)] ?? 1;
-    if (isWorthAnotherTry) countDown(failure, pause);
+    const { isRetryable, ...failure } = classifySshFailure(sshTarget.host.destination, output, wasUp, cause);
+    const pause = retryDelaysSeconds[Math.min(tries++, retryDelaysSeconds.length - 1)] ?? 1;
+    if (isRetryable) countDown(failure, pause);
     else set({ kind: 'lost', failure, retryInSeconds: null });
   }
 
   function countDown(failure: Failure, seconds: number): void {
     set({ kind: 'lost', failure, retryInSeconds: seconds });
-    later(1000, () => (seconds === 1 ? connect(false) : countDown(failure, seconds - 1)));
+    schedule(1000, () => (seconds === 1 ? connect(false) : countDown(failure, seconds - 1)));
   }
 
-  function connect(isAsking: boolean): void {
+  function connect(isInteractive: boolean): void {
     clearTimeout(timer);
     set({ kind: 'connecting' });
     // The first response has no timeout, because the user may be typing a password and ssh has its own limits.
     let pingedAt: number | null = null;
-    const events: MasterEvents = {
+    const events: SshMasterEvents = {
       onAnswer() {
         const { isTimed } = started;
         const roundTripMs = pingedAt === null || !isTimed ? null : Math.round(performance.now() - pingedAt);
@@ -103,25 +109,25 @@ export function createLink(sshTarget: SshTarget, runsThere: boolean): SshLink {
           check = null;
           pingedAt = performance.now();
           started.ask();
-          later(pingTimeoutMs, started.kill);
+          schedule(pingTimeoutMs, started.kill);
         };
-        later(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
+        schedule(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });
       },
       onEnd(output, cause) {
-        const mayBeBare = !runsThere && talosconfig === null;
-        const isRefused = mayBeBare && !isBare && !wasUp && isBareOnly(output, cause);
-        if (!isRefused || closing.signal.aborted) return lose(output, cause);
-        isBare = true;
-        connect(isAsking);
+        const canBeForwardOnly = !needsCommands && talosconfig === null;
+        const isRefused = canBeForwardOnly && !isForwardOnly && !wasUp && isCommandRefused(output, cause);
+        if (!isRefused || closing.signal.aborted) return handleDisconnect(output, cause);
+        isForwardOnly = true;
+        connect(isInteractive);
       },
     };
-    const started = isBare
-      ? startBareMaster(sshTarget, isAsking, events)
-      : startMaster(sshTarget, folder, isAsking, events);
+    const started = isForwardOnly
+      ? startForwardOnlyMaster(sshTarget, isInteractive, events)
+      : startSshMaster(sshTarget, folder, isInteractive, events);
     master = started;
     if (talosconfig !== null) started.sendTalosconfig(talosconfig);
-    if (!isBare) started.ask();
+    if (!isForwardOnly) started.ask();
   }
 
   return {
@@ -129,17 +135,18 @@ export function createLink(sshTarget: SshTarget, runsThere: boolean): SshLink {
     subscribe,
     sshTarget,
     folder,
-    async open(isAsking) {
-      connect(isAsking);
-      while (getState().kind === 'connecting' && !closing.signal.aborted) await nextState(store, closing.signal);
+    async open(isInteractive) {
+      connect(isInteractive);
+      while (getState().kind === 'connecting' && !closing.signal.aborted)
+        await waitForStateChange(store, closing.signal);
       return getState();
     },
-    whenUp: (wanted) => waitForUp(store, AbortSignal.any([wanted, closing.signal])),
-    async check(wanted) {
+    whenUp: (signal) => waitForUp(store, AbortSignal.any([signal, closing.signal])),
+    async check(signal) {
       if (getState().kind !== 'up') return;
-      const known = nextState(store, AbortSignal.any([wanted, closing.signal]));
+      const stateChanged = waitForStateChange(store, AbortSignal.any([signal, closing.signal]));
       check?.();
-      await known;
+      await stateChanged;
     },
     retry() {
       if (getState().kind === 'lost' && !closing.signal.aborted) connect(false);

@@ -1,13 +1,19 @@
 import { spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, watch } from 'node:fs';
 import path from 'node:path';
-import { refusedSession, type SshCause } from './failures.ts';
-import { bareArguments, controlArguments, masterArguments, type SshTarget } from './jump-host.ts';
-import { behindMark, fileLines, keeperLine, mark, noSpaceCode } from './scripts.ts';
-import { runThere } from './session.ts';
+import { refusedSessionPattern, type SshFailureCause } from './failures.ts';
+import { buildControlArgs, buildForwardOnlyArgs, buildMasterArgs, type SshTarget } from './jump-host.ts';
+import {
+  buildKeeperCommand,
+  encodeFileLines,
+  getOutputAfterMarker,
+  noSpaceExitCode,
+  outputStartMarker,
+} from './scripts.ts';
+import { runRemoteCommand } from './session.ts';
 
 /** This ssh process holds the shared connection, and runs the script that owns our remote folder (scripts.ts). */
-export interface Master {
+export interface SshMaster {
   /** This is true if the time until a response measures one round trip. */
   readonly isTimed: boolean;
   /** Pings the jump host. The first response shows that the connection is up. */
@@ -18,46 +24,46 @@ export interface Master {
   leave(): Promise<void>;
 }
 
-export interface MasterEvents {
+export interface SshMasterEvents {
   readonly onAnswer: () => void;
   /** This is called once, with the output of ssh or the login shell. */
-  readonly onEnd: (sshOutput: string, cause: SshCause | null) => void;
+  readonly onEnd: (sshOutput: string, cause: SshFailureCause | null) => void;
 }
 
-const leaveMs = 1500;
-const kept = 8192;
+const cleanupTimeoutMs = 1500;
+const maxStderrLength = 8192;
 
 /**
  * @param folder - our private folder on the jump host
  * @param isInteractive - ssh may use the terminal for prompts and messages; nothing else uses it until then
  */
-export function startMaster(
+export function startSshMaster(
   sshTarget: SshTarget,
   folder: string,
-  isAsking: boolean,
-  { onAnswer, onEnd }: MasterEvents,
-): Master {
-  const ssh = spawn('ssh', [...masterArguments(sshTarget, isAsking), keeperLine(folder)], {
+  isInteractive: boolean,
+  { onAnswer, onEnd }: SshMasterEvents,
+): SshMaster {
+  const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildKeeperCommand(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
     // In its own session, ssh cannot prompt and does not receive Ctrl+C.
-    detached: !isAsking,
+    detached: !isInteractive,
   });
   let sshOutput = '';
   let line = '';
   let isConnected = false;
   /** This is true once our remote script runs. Until then, the last line comes from another program. */
-  let hasBegun = false;
+  let hasStarted = false;
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-    sshOutput = (sshOutput + chunk).slice(-kept);
+    sshOutput = (sshOutput + chunk).slice(-maxStderrLength);
     // A refused session is not printed, because either our own message reports it or it does not matter.
-    if (isAsking && !isConnected && !refusedSession.test(chunk)) process.stderr.write(chunk);
+    if (isInteractive && !isConnected && !refusedSessionPattern.test(chunk)) process.stderr.write(chunk);
   });
   ssh.stdout.setEncoding('utf8').on('data', (chunk: string) => {
     const lines = (line + chunk).split('\n');
     line = lines.pop() ?? '';
     isConnected ||= lines.length > 0;
-    hasBegun ||= lines.some((one) => one.endsWith(mark));
+    hasStarted ||= lines.some((one) => one.endsWith(outputStartMarker));
     last = lines.at(-1) ?? last;
     if (lines.includes('look')) onAnswer();
   });
@@ -70,20 +76,20 @@ export function startMaster(
   ssh.on('exit', (code) =>
     setImmediate(() => {
       // When ssh itself fails, it exits with 255 or is killed by a signal.
-      const isRefused = !hasBegun && code !== null && code !== 255;
+      const isRefused = !hasStarted && code !== null && code !== 255;
       if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
-      else onEnd(behindMark(sshOutput), code === noSpaceCode ? 'no-space' : null);
+      else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : null);
     }),
   );
   return {
     isTimed: true,
     ask: () => void ssh.stdin.write('look\n'),
-    sendTalosconfig: (text) => void ssh.stdin.write(`talosconfig\n${fileLines(text)}`),
+    sendTalosconfig: (text) => void ssh.stdin.write(`talosconfig\n${encodeFileLines(text)}`),
     kill: () => void ssh.kill('SIGKILL'),
     async leave() {
       const ended = new Promise<void>((resolve) => ssh.once('exit', () => resolve()));
       ssh.stdin.end();
-      await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, leaveMs).unref())]);
+      await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, cleanupTimeoutMs).unref())]);
       // A running step may still be using the connection, and ssh exits after that step.
       ssh.stdout.destroy();
       ssh.stderr.destroy();
@@ -96,17 +102,21 @@ export function startMaster(
  * Returns true if the login worked and only our command was refused, either by an account without a shell or by a
  * server with `MaxSessions 0`, which ssh may not report at all.
  */
-export const isBareOnly = (sshOutput: string, cause: SshCause | null): boolean =>
-  cause === null ? sshOutput.trim() === '' || refusedSession.test(sshOutput) : cause === 'no-commands';
+export const isCommandRefused = (sshOutput: string, cause: SshFailureCause | null): boolean =>
+  cause === null ? sshOutput.trim() === '' || refusedSessionPattern.test(sshOutput) : cause === 'no-commands';
 
 /**
  * Starts a connection that only forwards other connections and runs no commands. ssh goes into the background after the
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
-export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events: MasterEvents): Master {
-  const ssh = spawn('ssh', bareArguments(sshTarget, isAsking), {
+export function startForwardOnlyMaster(
+  sshTarget: SshTarget,
+  isInteractive: boolean,
+  events: SshMasterEvents,
+): SshMaster {
+  const ssh = spawn('ssh', buildForwardOnlyArgs(sshTarget, isInteractive), {
     stdio: ['ignore', 'ignore', 'pipe'],
-    detached: !isAsking,
+    detached: !isInteractive,
   });
   let sshOutput = '';
   let isOver = false;
@@ -115,7 +125,7 @@ export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events:
     isOver = true;
     watcher?.close();
   };
-  const end = (output: string, cause: SshCause | null = null): void => {
+  const end = (output: string, cause: SshFailureCause | null = null): void => {
     if (isOver) return;
     finish();
     events.onEnd(output, cause);
@@ -127,11 +137,11 @@ export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events:
   const control = (order: 'stop' | 'exit'): Promise<void> =>
     new Promise((resolve) => {
       const done = (): void => resolve();
-      spawn('ssh', controlArguments(sshTarget, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
+      spawn('ssh', buildControlArgs(sshTarget, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
     });
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-    sshOutput = (sshOutput + chunk).slice(-kept);
-    if (isAsking) process.stderr.write(chunk);
+    sshOutput = (sshOutput + chunk).slice(-maxStderrLength);
+    if (isInteractive) process.stderr.write(chunk);
   });
   ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {
@@ -145,7 +155,7 @@ export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events:
     isTimed: false,
     async ask() {
       // Even a refusal of the command is a response from the jump host.
-      await runThere({ ...sshTarget, isOnlyShared: true }, 'true');
+      await runRemoteCommand({ ...sshTarget, isOnlyShared: true }, 'true');
       if (!isOver) events.onAnswer();
     },
     sendTalosconfig() {},

@@ -1,49 +1,49 @@
 import { quoteLine } from '../domain/shell-quote.ts';
-import { asSent } from '../talosctl/early-child.ts';
+import { rawOutputEnvironment } from '../talosctl/early-child.ts';
 
 /**
  * Every command that we run on the jump host prints this first, on stdout and stderr, because the login shell may print
  * something before it (an `echo` in .bashrc, a warning about a missing locale).
  */
-export const mark = 'talos-tui-begins';
+export const outputStartMarker = 'talos-tui-begins';
 
-const line = Buffer.from(`${mark}\n`);
-const nothing = Buffer.alloc(0);
+const markerLineBytes = Buffer.from(`${outputStartMarker}\n`);
+const emptyBuffer = Buffer.alloc(0);
 
 /** Returns a filter for chunked output that lets through only what follows the marker. */
-export function createMarkFilter(): (chunk: Buffer) => Buffer {
-  let before: Buffer | null = nothing;
+export function createMarkerFilter(): (chunk: Buffer) => Buffer {
+  let before: Buffer | null = emptyBuffer;
   return (chunk) => {
     if (before === null) return chunk;
-    const known = Buffer.concat([before, chunk]);
-    const at = known.indexOf(line);
-    before = at < 0 ? known.subarray(-line.length) : null;
-    return at < 0 ? nothing : known.subarray(at + line.length);
+    const buffered = Buffer.concat([before, chunk]);
+    const at = buffered.indexOf(markerLineBytes);
+    before = at < 0 ? buffered.subarray(-markerLineBytes.length) : null;
+    return at < 0 ? emptyBuffer : buffered.subarray(at + markerLineBytes.length);
   };
 }
 
 /** Without the marker, our command did not run, and the whole output is the error from ssh or the shell. */
-export function behindMark(output: string): string {
-  const at = output.indexOf(`${mark}\n`);
-  return at < 0 ? output : output.slice(at + mark.length + 1);
+export function getOutputAfterMarker(output: string): string {
+  const at = output.indexOf(`${outputStartMarker}\n`);
+  return at < 0 ? output : output.slice(at + outputStartMarker.length + 1);
 }
 
 /** The scripts for the jump host use only POSIX sh and its standard tools, and are never stored in a file there. */
 
 /** csh allows no line breaks in a word, so they are escaped here and restored by sh. */
-const inOneLine = (script: string): string => script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+const escapeLineBreaks = (script: string): string => script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 
 /**
  * Builds a command that replaces any login shell with `sh -c` running the script. The script is passed as `$1`, because
  * as `$0` it would prefix every error message from sh.
  */
-export function scriptLine(script: string, args: readonly string[]): string {
-  const whole = inOneLine(`shift\necho ${mark}\necho ${mark} >&2\n${script}`);
+export function buildScriptCommand(script: string, args: readonly string[]): string {
+  const whole = escapeLineBreaks(`shift\necho ${outputStartMarker}\necho ${outputStartMarker} >&2\n${script}`);
   return `exec ${quoteLine(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...args])}`;
 }
 
 /** These lines set the same environment variables that a local talosctl gets. */
-export const asSentThere = Object.entries(asSent)
+export const talosctlEnvExports = Object.entries(rawOutputEnvironment)
   .map(([name, value]) => `export ${name}=${value}`)
   .join('\n');
 
@@ -51,7 +51,7 @@ export const asSentThere = Object.entries(asSent)
 export const readLinesScript = `while IFS= read -r l && [ "$l" != . ]; do printf '%s\\n' "\${l#?}"; done`;
 
 /** Prefixes each line with a space and adds a final "." line, so that `readLinesScript` can detect truncation. */
-export const fileLines = (text: string): string =>
+export const encodeFileLines = (text: string): string =>
   [
     ...text
       .trimEnd()
@@ -62,7 +62,7 @@ export const fileLines = (text: string): string =>
   ].join('\n');
 
 /** The keeper script exits with this code if it cannot write the talosconfig (EX_CANTCREAT in sysexits.h). */
-export const noSpaceCode = 73;
+export const noSpaceExitCode = 73;
 
 /**
  * This script owns our private folder on the jump host while the connection is up, and echoes each input line. The line
@@ -70,7 +70,7 @@ export const noSpaceCode = 73;
  * matters if a talosconfig is sent. The jump host notices a lost connection late, so two of these scripts may share the
  * folder for a while, and only the newer one removes it.
  */
-const keeper = `
+const folderKeeperScript = `
 d=$1
 mkdir -m 700 "$d" 2>/dev/null || [ -O "$d" ] || d=/dev/null
 umask 077
@@ -81,7 +81,7 @@ while IFS= read -r l; do
   if [ "$l" = talosconfig ]; then
     { ${readLinesScript} >"$d/new" && mv "$d/new" "$d/talosconfig"; } 2>/dev/null || {
       [ -O "$1" ] && rm -rf "$1"
-      exit ${noSpaceCode}
+      exit ${noSpaceExitCode}
     }
   fi
   printf '%s\\n' "$l"
@@ -89,7 +89,7 @@ done
 tidy`;
 
 /** @param folder - a path on the jump host, with a name that cannot be guessed */
-export const keeperLine = (folder: string): string => scriptLine(keeper, [folder]);
+export const buildKeeperCommand = (folder: string): string => buildScriptCommand(folderKeeperScript, [folder]);
 
 /**
  * This script runs programs one after another, so that the login shell only has to start once. A request line holds a
@@ -101,8 +101,8 @@ export const keeperLine = (folder: string): string => scriptLine(keeper, [folder
  * shell's job messages are discarded. The subshell that waits for an interrupt must exit before the next request
  * arrives.
  */
-const worker = `
-${asSentThere}
+const workerScript = `
+${talosctlEnvExports}
 exec 3<&0 4>&2 2>/dev/null
 while IFS= read -r l; do
   m=\${l%% *}
@@ -130,21 +130,22 @@ while IFS= read -r l; do
   printf '\\036%s %s\\n' $m $r >&4
 done`;
 
-export const workerLine = scriptLine(worker, []);
+export const workerCommand = buildScriptCommand(workerScript, []);
 
 /** Returns a request line for the worker script. `args` holds the program and its arguments. */
-export const requestLine = (mark: string, args: readonly string[]): string => `${mark} ${inOneLine(quoteLine(args))}\n`;
+export const formatWorkerRequest = (mark: string, args: readonly string[]): string =>
+  `${mark} ${escapeLineBreaks(quoteLine(args))}\n`;
 
 /** The command writes a private remote file from input in the format of `encodeFileLines`. */
-export const storeLine = (file: string): string =>
-  scriptLine(`umask 077\n${readLinesScript} >"$1"\n[ "$l" = . ]`, [file]);
+export const buildStoreFileCommand = (file: string): string =>
+  buildScriptCommand(`umask 077\n${readLinesScript} >"$1"\n[ "$l" = . ]`, [file]);
 
-export const removeLine = (file: string): string => scriptLine('rm -f "$1"', [file]);
+export const buildRemoveFileCommand = (file: string): string => buildScriptCommand('rm -f "$1"', [file]);
 
 /** The command prints a remote file and then deletes it. */
-export const fetchLine = (file: string): string => scriptLine('cat "$1" && rm -f "$1"', [file]);
+export const buildFetchFileCommand = (file: string): string => buildScriptCommand('cat "$1" && rm -f "$1"', [file]);
 
-const readFile = `
+const readFileScript = `
 f=$1
 case $f in "~/"*) f=$HOME/\${f#"~/"} ;; /*) ;; *) f=$HOME/$f ;; esac
 [ -r "$f" ] || { cat "$f"; exit 1; }
@@ -152,12 +153,12 @@ printf '%s\\n' "$f"
 cat "$f"`;
 
 /** The command prints the full path of one of the user's remote files, followed by its content. */
-export const readFileLine = (file: string): string => scriptLine(readFile, [file]);
+export const buildReadFileCommand = (file: string): string => buildScriptCommand(readFileScript, [file]);
 
-const findProgram = `
+const findProgramScript = `
 t=$1
 case $t in "~/"*) t=$HOME/\${t#"~/"} ;; esac
 if [ -x "$(command -v "$t")" ]; then echo found; else echo missing; fi`;
 
 /** The command prints `found` if the worker could start this program, and `missing` otherwise. */
-export const findProgramLine = (program: string): string => scriptLine(findProgram, [program]);
+export const buildFindProgramCommand = (program: string): string => buildScriptCommand(findProgramScript, [program]);

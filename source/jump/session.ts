@@ -2,10 +2,10 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promises, type Readable, type Writable } from 'node:stream';
 import { decodeText } from '../text/decode.ts';
-import { type SshTarget, sessionArguments } from './jump-host.ts';
-import { behindMark, createMarkFilter } from './scripts.ts';
+import { buildSessionArgs, type SshTarget } from './jump-host.ts';
+import { createMarkerFilter, getOutputAfterMarker } from './scripts.ts';
 
-interface SessionEnd {
+interface RemoteCommandResult {
   /** This is 255 if ssh itself failed, and null if it was killed or its output could not be written. */
   readonly exitCode: number | null;
   /** This is empty if the output went to a stream instead. */
@@ -13,38 +13,38 @@ interface SessionEnd {
   readonly stderr: string;
 }
 
-interface SessionOptions {
+interface RemoteCommandOptions {
   /** If set, stdout goes to this stream instead of into the result. */
   readonly into?: Writable;
   readonly input?: string;
 }
 
 /** Pipes the output that follows the marker. Resolves to the write error's message, or null on success. */
-function write(output: Readable, into: Writable): Promise<string | null> {
-  const filter = createMarkFilter();
-  async function* behind(chunks: AsyncIterable<Buffer>) {
+function pipeAfterMarker(output: Readable, into: Writable): Promise<string | null> {
+  const filter = createMarkerFilter();
+  async function* afterMarker(chunks: AsyncIterable<Buffer>) {
     for await (const chunk of chunks) yield filter(chunk);
   }
-  return promises.pipeline(output, behind, into).then(
+  return promises.pipeline(output, afterMarker, into).then(
     () => null,
     ({ message }: Error) => message,
   );
 }
 
 /** Starts a command line (scripts.ts) on the jump host. ssh is detached so that Ctrl+C does not reach it. */
-export const startThere = (sshTarget: SshTarget, line: string): ChildProcessWithoutNullStreams =>
-  spawn('ssh', [...sessionArguments(sshTarget), line], { detached: true });
+export const spawnRemoteCommand = (sshTarget: SshTarget, commandLine: string): ChildProcessWithoutNullStreams =>
+  spawn('ssh', [...buildSessionArgs(sshTarget), commandLine], { detached: true });
 
 /** Runs a short command on the jump host. The promise never rejects. */
-export function runThere(
+export function runRemoteCommand(
   sshTarget: SshTarget,
-  line: string,
-  { into, input }: SessionOptions = {},
-): Promise<SessionEnd> {
+  commandLine: string,
+  { into, input }: RemoteCommandOptions = {},
+): Promise<RemoteCommandResult> {
   return new Promise((resolve) => {
-    const ssh = startThere(sshTarget, line);
+    const ssh = spawnRemoteCommand(sshTarget, commandLine);
     const captured = { stdout: '', stderr: '' };
-    const written = into ? write(ssh.stdout, into) : null;
+    const written = into ? pipeAfterMarker(ssh.stdout, into) : null;
     if (!into) {
       ssh.stdout.setEncoding('utf8').on('data', (chunk: string) => {
         captured.stdout += chunk;
@@ -57,7 +57,12 @@ export function runThere(
     ssh.on('close', async (exitCode) => {
       const failure = await written;
       if (failure) resolve({ exitCode: null, stdout: '', stderr: failure });
-      else resolve({ exitCode, stdout: behindMark(captured.stdout), stderr: behindMark(captured.stderr) });
+      else
+        resolve({
+          exitCode,
+          stdout: getOutputAfterMarker(captured.stdout),
+          stderr: getOutputAfterMarker(captured.stderr),
+        });
     });
     // If the command exits before reading all its input, its exit code shows that.
     ssh.stdin.on('error', () => {});
@@ -66,7 +71,7 @@ export function runThere(
 }
 
 /** Decodes a local talosconfig so that it can be sent to the jump host as UTF-8. Returns "" if it is not text. */
-export function talosconfigText(path: string): string {
+export function readTalosconfigText(path: string): string {
   const decoded = decodeText(readFileSync(path));
   return 'text' in decoded ? decoded.text : '';
 }

@@ -1,4 +1,4 @@
-import { asSentThere, readLinesScript, scriptLine } from './scripts.ts';
+import { buildScriptCommand, readLinesScript, talosctlEnvExports } from './scripts.ts';
 
 /**
  * A mutating step runs on the jump host, which may not have Node.js, in its own session. Its output and exit code go to
@@ -11,7 +11,7 @@ const getStepFolder = (step: string): string => `/tmp/talos-tui-step-${step}`;
  * This script stays on the jump host, independent of the terminal and the connection. It records the exit code
  * atomically and removes the talosconfig. It is embedded in single quotes, so it must not contain any.
  */
-const supervisor = `
+const supervisorScript = `
 d=$1
 shift
 echo $$ >"$d/supervisor"
@@ -28,8 +28,8 @@ mv "$d/new" "$d/exit"`;
  * This script reads the talosconfig and the program's input (each line after a space, then "."), and starts the step.
  * If the connection breaks during the transfer, nothing starts. If it breaks later, a retry finds the step started.
  */
-const begin = `
-s='${supervisor}'
+const startStepScript = `
+s='${supervisorScript}'
 d=$1
 t=$2
 shift 2
@@ -43,7 +43,7 @@ mkdir "$d/begun" 2>/dev/null || exit 0
 : >"$d/out"
 : >"$d/err"
 case $t in "~/"*) t=$HOME/\${t#"~/"} ;; esac
-${asSentThere}
+${talosctlEnvExports}
 trap '' HUP
 if command -v setsid >/dev/null 2>&1; then
   setsid sh -c "$s" sh "$d" "$t" "$@" >/dev/null 2>&1 </dev/null &
@@ -52,8 +52,8 @@ else
 fi`;
 
 /** @param program - the remote talosctl; `args` must name the talosconfig as `talosconfigOf(step)` */
-export const beginLine = (step: string, program: string, args: readonly string[]): string =>
-  scriptLine(begin, [getStepFolder(step), program, ...args]);
+export const buildStartStepCommand = (step: string, program: string, args: readonly string[]): string =>
+  buildScriptCommand(startStepScript, [getStepFolder(step), program, ...args]);
 
 export const getStepTalosconfigPath = (step: string): string => `${getStepFolder(step)}/talosconfig`;
 
@@ -65,7 +65,7 @@ export const getStepInputPath = (step: string): string => `${getStepFolder(step)
  * "exit CODE", or "gone" if no exit code was recorded. It prints "." periodically, so that it exits with the
  * connection.
  */
-const follow = `
+const followStepScript = `
 d=$1
 part() {
   n=$(($(wc -c <"$d/$1") - $2))
@@ -95,10 +95,10 @@ while :; do
 done`;
 
 /** @param offsets - how many bytes of standard output and standard error have already been read */
-export const followLine = (step: string, known: { readonly out: number; readonly err: number }): string =>
-  scriptLine(follow, [getStepFolder(step), String(known.out), String(known.err)]);
+export const buildFollowStepCommand = (step: string, offsets: { readonly out: number; readonly err: number }): string =>
+  buildScriptCommand(followStepScript, [getStepFolder(step), String(offsets.out), String(offsets.err)]);
 
-const end = `
+const stopStepScript = `
 p=$(cat "$1/pid")
 kill -TERM "$p" 2>/dev/null || kill -TERM "\${p#-}" || exit 1
 for i in 1 2 3 4 5; do
@@ -108,18 +108,19 @@ done
 kill -KILL "$p"`;
 
 /** The command kills the program, and its children if it has its own process group, but not its supervisor. */
-export const endLine = (step: string): string => scriptLine(end, [getStepFolder(step)]);
+export const buildStopStepCommand = (step: string): string => buildScriptCommand(stopStepScript, [getStepFolder(step)]);
 
-export const forgetLine = (step: string): string => scriptLine('rm -rf "$1"', [getStepFolder(step)]);
+export const buildCleanupStepCommand = (step: string): string =>
+  buildScriptCommand('rm -rf "$1"', [getStepFolder(step)]);
 
-export type StepReply =
+export type StepFrame =
   | { readonly kind: 'out' | 'err'; readonly bytes: Buffer }
   | { readonly kind: 'exit'; readonly code: number }
   /** The step ran, but its result was not recorded. */
   | { readonly kind: 'gone' };
 
 /** Parses frames from chunks of any length. Throws an Error for anything that is not a frame. */
-export function createFrameReader(onFrame: (frame: StepReply) => void): (chunk: Buffer) => void {
+export function createFrameReader(onFrame: (frame: StepFrame) => void): (chunk: Buffer) => void {
   let head = '';
   let open: { readonly kind: 'out' | 'err'; readonly left: number } | null = null;
 

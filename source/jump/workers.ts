@@ -1,60 +1,63 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mark as beginning, behindMark, requestLine } from './scripts.ts';
+import { formatWorkerRequest, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
 
-/** Receives the stdout or the stderr of a program on the jump host (`workerLine` in scripts.ts). */
-interface MarkedListener {
+/** Receives the stdout or the stderr of a program on the jump host (`workerCommand` in scripts.ts). */
+interface MarkedOutputListener {
   onBytes(chunk: Buffer): void;
   /** No output follows this call. */
   onEnd(exitCode: number): void;
 }
 
-const nothing = Buffer.alloc(0);
-const separator = 0x1e;
+const emptyBuffer = Buffer.alloc(0);
+const recordSeparatorByte = 0x1e;
 
 /** Returns how many trailing bytes could be the start of the marker. */
-function begun(bytes: Buffer, mark: Buffer): number {
-  const from = bytes.lastIndexOf(separator);
+function partialMarkerLength(bytes: Buffer, mark: Buffer): number {
+  const from = bytes.lastIndexOf(recordSeparatorByte);
   const length = from < 0 ? 0 : bytes.length - from;
   return length < mark.length && bytes.subarray(from).equals(mark.subarray(0, length)) ? length : 0;
 }
 
 /** Reads output in chunks of any length, and passes on the text between the markers as soon as it arrives. */
-export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (chunk: Buffer) => void {
+export function createMarkedOutputReader(
+  name: string,
+  { onBytes, onEnd }: MarkedOutputListener,
+): (chunk: Buffer) => void {
   const mark = Buffer.from(`\x1e${name} `);
-  let place: 'before' | 'between' | 'behind' | 'over' = 'before';
-  let held: Buffer = nothing;
+  let phase: 'before' | 'between' | 'behind' | 'over' = 'before';
+  let pending: Buffer = emptyBuffer;
 
   /** Returns the bytes after the marker, or null if the marker has not arrived yet. */
   function behindMark(bytes: Buffer): Buffer | null {
     const at = bytes.indexOf(mark);
-    const end = at < 0 ? bytes.length - begun(bytes, mark) : at;
-    if (place === 'between' && end > 0) onBytes(bytes.subarray(0, end));
-    held = at < 0 ? bytes.subarray(end) : nothing;
+    const end = at < 0 ? bytes.length - partialMarkerLength(bytes, mark) : at;
+    if (phase === 'between' && end > 0) onBytes(bytes.subarray(0, end));
+    pending = at < 0 ? bytes.subarray(end) : emptyBuffer;
     if (at < 0) return null;
-    place = place === 'before' ? 'between' : 'behind';
+    phase = phase === 'before' ? 'between' : 'behind';
     return bytes.subarray(at + mark.length);
   }
 
   function readExitCode(bytes: Buffer): void {
     const end = bytes.indexOf(10);
-    held = bytes;
+    pending = bytes;
     if (end < 0) return;
-    place = 'over';
+    phase = 'over';
     onEnd(Number(bytes.toString('latin1', 0, end)));
   }
 
   return (chunk) => {
-    let rest: Buffer | null = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
-    while (rest !== null && (place === 'before' || place === 'between')) rest = behindMark(rest);
-    if (rest !== null && place === 'behind') readExitCode(rest);
+    let rest: Buffer | null = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
+    while (rest !== null && (phase === 'before' || phase === 'between')) rest = behindMark(rest);
+    if (rest !== null && phase === 'behind') readExitCode(rest);
   };
 }
 
 /** A worker is a remote session that runs programs one after another, so the login shell starts only once. */
-export interface Worker {
+export interface RemoteWorker {
   /** Call this only while the worker is idle. It resolves to the exit code, or null if the session has ended. */
-  run(args: readonly string[], onStdout: Hear, onStderr: Hear): Promise<number | null>;
+  run(args: readonly string[], onStdout: ChunkListener, onStderr: ChunkListener): Promise<number | null>;
   /** Stops the running program, with TERM and a second later with KILL. */
   interrupt(): void;
   /** Ends the session and the program that is running in it. */
@@ -63,7 +66,7 @@ export interface Worker {
   kill(): void;
 }
 
-type Hear = (chunk: Buffer) => void;
+type ChunkListener = (chunk: Buffer) => void;
 
 interface WorkerEvents {
   /** This is called when the worker can run programs. */
@@ -72,30 +75,30 @@ interface WorkerEvents {
   readonly onEnd: (errorOutput: string) => void;
 }
 
-const kept = 8192;
-const unheard: Hear = () => {};
+const maxOutputTailLength = 8192;
+const ignoreChunk: ChunkListener = () => {};
 
-/** @param session - a shell that runs `workerLine` */
-function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }: WorkerEvents): Worker {
+/** @param session - a shell that runs `workerCommand` */
+function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }: WorkerEvents): RemoteWorker {
   let isReady = false;
   let errorOutput = '';
-  let heard = '';
-  let hearStdout: Hear = unheard;
-  let hearStderr: Hear = unheard;
+  let stdoutTail = '';
+  let stdoutListener: ChunkListener = ignoreChunk;
+  let stderrListener: ChunkListener = ignoreChunk;
   let finish: ((exitCode: number | null) => void) | null = null;
   const { stdin, stdout, stderr } = session;
 
   stdout.on('data', (chunk: Buffer) => {
-    hearStdout(chunk);
+    stdoutListener(chunk);
     if (isReady) return;
-    heard = (heard + chunk.toString('latin1')).slice(-kept);
-    if (!heard.includes(`${beginning}\n`)) return;
+    stdoutTail = (stdoutTail + chunk.toString('latin1')).slice(-maxOutputTailLength);
+    if (!stdoutTail.includes(`${outputStartMarker}\n`)) return;
     isReady = true;
     onReady();
   });
   stderr.on('data', (chunk: Buffer) => {
-    if (finish) hearStderr(chunk);
-    else errorOutput = (errorOutput + chunk.toString()).slice(-kept);
+    if (finish) stderrListener(chunk);
+    else errorOutput = (errorOutput + chunk.toString()).slice(-maxOutputTailLength);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   stdin.on('error', () => {});
@@ -107,7 +110,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
     finish?.(null);
   };
   session.on('error', ({ message }) => end(message));
-  session.on('close', () => end(behindMark(errorOutput)));
+  session.on('close', () => end(getOutputAfterMarker(errorOutput)));
 
   return {
     run(args, onStdout, onStderr) {
@@ -117,17 +120,17 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
         let open = 2;
         finish = (exitCode) => {
           finish = null;
-          hearStdout = unheard;
-          hearStderr = unheard;
+          stdoutListener = ignoreChunk;
+          stderrListener = ignoreChunk;
           resolve(exitCode);
         };
         const onEnd = (exitCode: number): void => {
           open -= 1;
           if (open === 0) finish?.(exitCode);
         };
-        hearStdout = readMarked(mark, { onBytes: onStdout, onEnd });
-        hearStderr = readMarked(mark, { onBytes: onStderr, onEnd });
-        stdin.write(requestLine(mark, args));
+        stdoutListener = createMarkedOutputReader(mark, { onBytes: onStdout, onEnd });
+        stderrListener = createMarkedOutputReader(mark, { onBytes: onStderr, onEnd });
+        stdin.write(formatWorkerRequest(mark, args));
       });
     },
     interrupt: () => void stdin.write('end\n'),
@@ -136,11 +139,11 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   };
 }
 
-export interface Workers {
+export interface RemoteWorkerPool {
   /** Resolves to a free session, or the first to become free, or null if the signal aborts first. */
-  take(signal: AbortSignal): Promise<Worker | SessionFailure | null>;
+  take(signal: AbortSignal): Promise<RemoteWorker | SessionFailure | null>;
   /** Returns the session to the pool once the caller's program has ended. */
-  giveBack(worker: Worker): void;
+  giveBack(worker: RemoteWorker): void;
   close(): void;
 }
 
@@ -149,27 +152,30 @@ interface SessionFailure {
   readonly said: string;
 }
 
-type Waiting = (given: Worker | SessionFailure | null) => void;
+type WorkerWaiter = (given: RemoteWorker | SessionFailure | null) => void;
 
-const loginMs = 60_000;
+const loginTimeoutMs = 60_000;
 
 /**
- * @param open - starts a session that runs `workerLine`
+ * @param open - starts a session that runs `workerCommand`
  * @param maxOpenSessions - at most this many stay open; there are more only while all are in use
  */
-export function createWorkers(open: () => ChildProcessWithoutNullStreams, maxOpenSessions: number): Workers {
-  const all = new Set<Worker>();
-  const free = new Set<Worker>();
-  const waiting = new Set<Waiting>();
+export function createWorkerPool(
+  open: () => ChildProcessWithoutNullStreams,
+  maxOpenSessions: number,
+): RemoteWorkerPool {
+  const all = new Set<RemoteWorker>();
+  const free = new Set<RemoteWorker>();
+  const waiting = new Set<WorkerWaiter>();
   let starting = 0;
 
-  function next(): Waiting | undefined {
+  function next(): WorkerWaiter | undefined {
     const [first] = waiting;
     if (first) waiting.delete(first);
     return first;
   }
 
-  function offer(worker: Worker): void {
+  function offer(worker: RemoteWorker): void {
     if (!all.has(worker)) return;
     const first = next();
     if (first) first(worker);
@@ -201,7 +207,7 @@ export function createWorkers(open: () => ChildProcessWithoutNullStreams, maxOpe
         next()?.({ said: errorOutput });
       },
     });
-    const limit = setTimeout(worker.kill, loginMs);
+    const limit = setTimeout(worker.kill, loginTimeoutMs);
     all.add(worker);
   }
 
@@ -213,7 +219,7 @@ export function createWorkers(open: () => ChildProcessWithoutNullStreams, maxOpe
         return Promise.resolve(worker);
       }
       return new Promise((resolve) => {
-        const give: Waiting = (given) => {
+        const give: WorkerWaiter = (given) => {
           signal.removeEventListener('abort', leave);
           resolve(given);
         };

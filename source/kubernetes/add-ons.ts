@@ -4,8 +4,8 @@ import { tupprSuspension } from '../domain/preflight/upgraders.ts';
 import type { MachineInstance } from '../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../domain/storage/drivers.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { conditions, list } from './schemas.ts';
-import { type ApiGroups, getMessageOrRethrow, hasKind } from './storage-systems.ts';
+import { conditionsSchema, nullableListSchema } from './schemas.ts';
+import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from './storage-systems.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
 interface AddOns {
@@ -15,7 +15,7 @@ interface AddOns {
   readonly unread: NonNullable<KubernetesReport['unread']>;
 }
 
-type ReadList = <T extends z.ZodType>(list: {
+type ListReader = <T extends z.ZodType>(list: {
   readonly path: string;
   readonly resource: string;
   readonly fieldSelector: null;
@@ -23,27 +23,29 @@ type ReadList = <T extends z.ZodType>(list: {
 }) => Promise<readonly z.output<T>[]>;
 
 /** @param api - "v1" or GROUP/VERSION */
-type Read = <T extends z.ZodType>(api: string, resource: string, item: T) => Promise<readonly z.output<T>[]>;
+type ResourceReader = <T extends z.ZodType>(api: string, resource: string, item: T) => Promise<readonly z.output<T>[]>;
 
-const text = z
+const textSchema = z
   .string()
   .nullish()
   .transform((value) => sanitizeLine(value ?? ''));
 
-const metadata = z.object({
-  namespace: text,
-  name: text,
-  uid: text,
+const metadataSchema = z.object({
+  namespace: textSchema,
+  name: textSchema,
+  uid: textSchema,
   annotations: z.record(z.string(), z.string()).nullish(),
 });
 
-const volume = z.object({ spec: z.object({ csi: z.object({ driver: text }).nullish() }).nullish() });
+const persistentVolumeSchema = z.object({
+  spec: z.object({ csi: z.object({ driver: textSchema }).nullish() }).nullish(),
+});
 
 /** A driver does not need a CSIDriver object, so the volumes are also read. */
-async function readDrivers(read: Read): Promise<readonly CsiDriver[]> {
+async function readCsiDrivers(read: ResourceReader): Promise<readonly CsiDriver[]> {
   const [declared, volumes] = await Promise.all([
-    read('storage.k8s.io/v1', 'csidrivers', z.object({ metadata })),
-    read('v1', 'persistentvolumes', volume),
+    read('storage.k8s.io/v1', 'csidrivers', z.object({ metadata: metadataSchema })),
+    read('v1', 'persistentvolumes', persistentVolumeSchema),
   ]);
   const used = Map.groupBy(
     volumes.flatMap(({ spec }) => spec?.csi?.driver ?? []),
@@ -54,18 +56,18 @@ async function readDrivers(read: Read): Promise<readonly CsiDriver[]> {
 }
 
 /** These fields come from KubeVirt's api/core/v1. */
-const withStrategy = z.object({ evictionStrategy: text }).nullish();
-const instance = z.object({
-  metadata,
-  spec: withStrategy,
-  status: z.object({ phase: text, nodeName: text, conditions }).nullish(),
+const evictionStrategySchema = z.object({ evictionStrategy: textSchema }).nullish();
+const vmInstanceSchema = z.object({
+  metadata: metadataSchema,
+  spec: evictionStrategySchema,
+  status: z.object({ phase: textSchema, nodeName: textSchema, conditions: conditionsSchema }).nullish(),
 });
-const installation = z.object({ spec: z.object({ configuration: withStrategy }).nullish() });
+const kubevirtSchema = z.object({ spec: z.object({ configuration: evictionStrategySchema }).nullish() });
 
-async function readInstances(read: Read): Promise<readonly MachineInstance[]> {
+async function readVmInstances(read: ResourceReader): Promise<readonly MachineInstance[]> {
   const [instances, [kubevirt]] = await Promise.all([
-    read('kubevirt.io/v1', 'virtualmachineinstances', instance),
-    read('kubevirt.io/v1', 'kubevirts', installation),
+    read('kubevirt.io/v1', 'virtualmachineinstances', vmInstanceSchema),
+    read('kubevirt.io/v1', 'kubevirts', kubevirtSchema),
   ]);
   return instances.map(({ metadata: { namespace, name, uid }, spec, status }) => ({
     namespace,
@@ -77,12 +79,15 @@ async function readInstances(read: Read): Promise<readonly MachineInstance[]> {
   }));
 }
 
-const withVersion = z.object({ version: text }).nullish();
+const versionFieldSchema = z.object({ version: textSchema }).nullish();
 
 /** These fields come from tuppr's api/v1alpha1. */
-const tupprUpgrade = (product: Upgrader['product']) =>
+const createTupprSchema = (product: Upgrader['product']) =>
   z
-    .object({ metadata, spec: z.object({ talos: withVersion, kubernetes: withVersion }).nullish() })
+    .object({
+      metadata: metadataSchema,
+      spec: z.object({ talos: versionFieldSchema, kubernetes: versionFieldSchema }).nullish(),
+    })
     .transform(({ metadata: { name, annotations }, spec }): Upgrader[] => [
       {
         program: 'tuppr',
@@ -98,13 +103,15 @@ const tupprUpgrade = (product: Upgrader['product']) =>
  * A system-upgrade-controller plan can run any container, so it only counts if it names Talos or the Talos Node
  * Updater.
  */
-const upgradePlan = z
+const upgradePlanSchema = z
   .object({
-    metadata,
+    metadata: metadataSchema,
     spec: z.object({
-      version: text,
-      secrets: list(z.object({ name: text, path: text })),
-      upgrade: z.object({ image: text, command: list(text), args: list(text) }).nullish(),
+      version: textSchema,
+      secrets: nullableListSchema(z.object({ name: textSchema, path: textSchema })),
+      upgrade: z
+        .object({ image: textSchema, command: nullableListSchema(textSchema), args: nullableListSchema(textSchema) })
+        .nullish(),
     }),
   })
   .transform(({ metadata: { namespace, name }, spec }): Upgrader[] => {
@@ -122,18 +129,18 @@ const upgradePlan = z
     ];
   });
 
-async function readUpgraders(read: Read): Promise<readonly Upgrader[]> {
+async function readUpgraders(read: ResourceReader): Promise<readonly Upgrader[]> {
   const tuppr = 'tuppr.home-operations.com/v1alpha1';
   const upgraders = await Promise.all([
-    read(tuppr, 'talosupgrades', tupprUpgrade('Talos')),
-    read(tuppr, 'kubernetesupgrades', tupprUpgrade('Kubernetes')),
-    read('upgrade.cattle.io/v1', 'plans', upgradePlan),
+    read(tuppr, 'talosupgrades', createTupprSchema('Talos')),
+    read(tuppr, 'kubernetesupgrades', createTupprSchema('Kubernetes')),
+    read('upgrade.cattle.io/v1', 'plans', upgradePlanSchema),
   ]);
   return upgraders.flat(2);
 }
 
 /** Returns null if the cluster does not serve the group. If it serves only other versions, the first is used. */
-function resolveApiPath(api: string, groups: ApiGroups): string | null {
+function resolveApiPath(api: string, groups: VersionsByApiGroup): string | null {
   const [group = '', version] = api.split('/');
   if (version === undefined) return `/api/${api}`;
   if (groups === null || group === 'storage.k8s.io') return `/apis/${api}`;
@@ -142,13 +149,13 @@ function resolveApiPath(api: string, groups: ApiGroups): string | null {
 }
 
 /** Throws an AppError only if cancelled. A part that cannot be read is listed in `unread`. */
-export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise<AddOns> {
-  const read: Read = async (api, resource, item) => {
+export async function readAddOns(groups: VersionsByApiGroup, readList: ListReader): Promise<AddOns> {
+  const read: ResourceReader = async (api, resource, item) => {
     const path = resolveApiPath(api, groups);
     if (path === null) return [];
     return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch((error: unknown) => {
       // A kind whose CRD is not installed has no objects.
-      if (hasKind(error, 'unimplemented')) return [];
+      if (isAppErrorOfKind(error, 'unimplemented')) return [];
       throw error;
     });
   };
@@ -158,8 +165,8 @@ export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise
     return [];
   };
   const [drivers, instances, upgraders] = await Promise.all([
-    readDrivers(read).catch(noteUnread('drivers')),
-    readInstances(read).catch(noteUnread('virtualMachines')),
+    readCsiDrivers(read).catch(noteUnread('drivers')),
+    readVmInstances(read).catch(noteUnread('virtualMachines')),
     readUpgraders(read).catch(noteUnread('upgraders')),
   ]);
   return { drivers, instances, upgraders, unread };

@@ -1,14 +1,20 @@
 import { kubectlLine } from '../domain/command-line.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
-import { apiFailure, changeFailure, connectionFailure, toHttpStatusError, unreadable } from './failures.ts';
+import {
+  createApiError,
+  toChangeRequestError,
+  toConnectionError,
+  toHttpStatusError,
+  unreadableResponseError,
+} from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
-import { type ApiResponse, type Limits, openRequests, type Requests } from './requests.ts';
-import { isAdmissionDenial, jsonOrNothing, statusCause, statusMessage } from './status.ts';
+import { type ApiRequester, type ApiRequestOptions, type ApiResponse, createRequester } from './requests.ts';
+import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
 
-export type { Dial, Limits } from './requests.ts';
+export type { ApiRequestOptions, Dialer } from './requests.ts';
 
-export interface Api {
+export interface KubernetesClient {
   readonly connection: ApiConnection;
   /** Returns the server's clock at its last response, in ms since the epoch, or local time if it has sent none. */
   readonly now: () => number;
@@ -46,10 +52,10 @@ export interface Api {
 }
 
 /** The object was deleted (200), is being deleted after some cleanup (202), or was already gone (404). */
-const deleted = [200, 202, 404];
+const deleteSuccessStatuses = [200, 202, 404];
 
 /** The pod was evicted, or was already gone (404). */
-const evicted = [200, 201, 202, 404];
+const evictSuccessStatuses = [200, 201, 202, 404];
 
 /**
  * Returns why a pod cannot be evicted yet if a later attempt may succeed, or else null. The API server responds with
@@ -57,59 +63,63 @@ const evicted = [200, 201, 202, 404];
  * that is being deleted, whose controller soon removes the pod. An admission denial may have any code. kubectl gives up
  * on it, but operators such as Strimzi deny an eviction in order to move the pod themselves, so our drain waits.
  */
-function evictionRefusal({ status, text }: ApiResponse): string | null {
-  const isTerminating = status === 403 && statusCause(text, 'NamespaceTerminating') !== null;
+function getEvictionRefusal({ status, text }: ApiResponse): string | null {
+  const isTerminating = status === 403 && getStatusCauseMessage(text, 'NamespaceTerminating') !== null;
   if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
   // Only the status cause names the disruption budget.
-  const cause = statusCause(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
-  return sanitizeMessage(cause || statusMessage(text)) || `returned ${status}`;
+  const cause = getStatusCauseMessage(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
+  return sanitizeMessage(cause || getStatusMessage(text)) || `returned ${status}`;
 }
 
-function understood(connection: ApiConnection, resource: string, { status, headers, text }: ApiResponse): unknown {
+function parseJsonResponse(
+  connection: ApiConnection,
+  resource: string,
+  { status, headers, text }: ApiResponse,
+): unknown {
   if (status === 410) return null;
-  if (status !== 200) throw toHttpStatusError(connection, resource, status, statusMessage(text));
-  const value = jsonOrNothing(text);
+  if (status !== 200) throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
+  const value = parseJsonOrUndefined(text);
   if (value !== undefined) return value;
   const isPage = /html/i.test(headers['content-type'] ?? '') || text.trimStart().startsWith('<');
-  throw unreadable(connection, resource, isPage);
+  throw unreadableResponseError(connection, resource, isPage);
 }
 
 /** @param signal - aborts all requests; if its reason is an AppError, they fail with that error */
-function openApi(connection: ApiConnection, { request }: Requests, signal: AbortSignal): Api {
+function createApiClient(connection: ApiConnection, { request }: ApiRequester, signal: AbortSignal): KubernetesClient {
   let serverTime: number | null = null;
-  const send: Requests['request'] = async (...args) => {
+  const send: ApiRequester['request'] = async (...args) => {
     const response = await request(...args).catch((error: unknown) => {
-      throw signal.aborted ? getAbortError(signal) : connectionFailure(connection, error);
+      throw signal.aborted ? getAbortError(signal) : toConnectionError(connection, error);
     });
     serverTime = Date.parse(response.headers.date ?? '') || serverTime;
     return response;
   };
-  const notChanged = (resource: string, { status, text }: ApiResponse): AppError =>
-    changeFailure(connection, resource, status, statusMessage(text));
+  const toChangeError = (resource: string, { status, text }: ApiResponse): AppError =>
+    toChangeRequestError(connection, resource, status, getStatusMessage(text));
   return {
     connection,
     now: () => serverTime ?? Date.now(),
-    get: async (path, resource) => understood(connection, resource, await send('GET', path)),
+    get: async (path, resource) => parseJsonResponse(connection, resource, await send('GET', path)),
     async text(path, resource) {
       const { status, text } = await send('GET', path);
       if (status === 404) return null;
       if (status === 200) return text;
-      throw toHttpStatusError(connection, resource, status, statusMessage(text));
+      throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
     },
     async patch(path, resource, value) {
       const response = await send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
-      if (response.status !== 200) throw notChanged(resource, response);
+      if (response.status !== 200) throw toChangeError(resource, response);
     },
     async evict(path, resource, value) {
       const response = await send('POST', path, { type: 'application/json', value });
-      if (evicted.includes(response.status)) return null;
-      const refusal = evictionRefusal(response);
-      if (refusal === null) throw notChanged(resource, response);
+      if (evictSuccessStatuses.includes(response.status)) return null;
+      const refusal = getEvictionRefusal(response);
+      if (refusal === null) throw toChangeError(resource, response);
       return refusal;
     },
     async remove(path, resource) {
       const response = await send('DELETE', path);
-      if (!deleted.includes(response.status)) throw notChanged(resource, response);
+      if (!deleteSuccessStatuses.includes(response.status)) throw toChangeError(resource, response);
     },
   };
 }
@@ -123,22 +133,26 @@ function getAbortError({ reason }: AbortSignal): AppError {
  * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @throws AppError with a remedy and without secrets
  */
-export async function withApi<T>(kubeconfig: string, limits: Limits, work: (api: Api) => Promise<T>): Promise<T> {
+export async function withKubernetesClient<T>(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  work: (api: KubernetesClient) => Promise<T>,
+): Promise<T> {
   const connection = readKubeconfig(kubeconfig);
-  const over = new AbortController();
-  const signal = AbortSignal.any([limits.signal, over.signal]);
-  const requests = openRequests(connection, { ...limits, signal });
+  const controller = new AbortController();
+  const signal = AbortSignal.any([limits.signal, controller.signal]);
+  const requests = createRequester(connection, { ...limits, signal });
   const timer = setTimeout(() => {
-    const what = `did not respond within ${limits.timeoutMs / 1000} s`;
+    const problem = `did not respond within ${limits.timeoutMs / 1000} s`;
     const hint = `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\``;
-    over.abort(apiFailure(connection, 'timeout', what, hint));
+    controller.abort(createApiError(connection, 'timeout', problem, hint));
   }, limits.timeoutMs);
   try {
-    return await work(openApi(connection, requests, signal));
+    return await work(createApiClient(connection, requests, signal));
   } finally {
     clearTimeout(timer);
     // If one request has failed, this aborts the others.
-    over.abort();
+    controller.abort();
     requests.close();
   }
 }

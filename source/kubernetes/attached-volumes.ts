@@ -1,19 +1,19 @@
 import * as z from 'zod';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type Limits, withApi } from './api.ts';
-import { podsList, readList } from './read-kubernetes.ts';
-import { list } from './schemas.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { nullableListSchema } from './schemas.ts';
 
-const metadata = z.object({ name: z.string() });
-const namespaced = z.object({ namespace: z.string(), name: z.string() });
+const metadataSchema = z.object({ name: z.string() });
+const namespacedNameSchema = z.object({ namespace: z.string(), name: z.string() });
 
 /** The API has no field selector for an attachment's node. */
-const attachments = {
+const attachmentsListRequest = {
   path: '/apis/storage.k8s.io/v1/volumeattachments',
   resource: 'volumeattachments',
   fieldSelector: null,
   item: z.object({
-    metadata,
+    metadata: metadataSchema,
     spec: z.object({
       nodeName: z.string(),
       source: z.object({ persistentVolumeName: z.string().nullish() }),
@@ -21,22 +21,22 @@ const attachments = {
   }),
 } as const;
 
-const volumes = {
+const volumesListRequest = {
   path: '/api/v1/persistentvolumes',
   resource: 'persistentvolumes',
   fieldSelector: null,
-  item: z.object({ metadata, spec: z.object({ claimRef: namespaced.nullish() }) }),
+  item: z.object({ metadata: metadataSchema, spec: z.object({ claimRef: namespacedNameSchema.nullish() }) }),
 } as const;
 
-const podVolume = z.object({
+const podVolumeSchema = z.object({
   name: z.string(),
   persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
   ephemeral: z.object({}).nullish(),
 });
 
 /** Parses a pod into the NAMESPACE/NAME of its claims. Kubernetes names an ephemeral volume's claim POD-VOLUME. */
-const claimsOfPod = z
-  .object({ metadata: namespaced, spec: z.object({ volumes: list(podVolume) }) })
+const podClaimsSchema = z
+  .object({ metadata: namespacedNameSchema, spec: z.object({ volumes: nullableListSchema(podVolumeSchema) }) })
   .transform(({ metadata: pod, spec }) =>
     spec.volumes.flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
       const claim = ephemeral ? `${pod.name}-${name}` : persistentVolumeClaim?.claimName;
@@ -52,14 +52,18 @@ const claimsOfPod = z
  * @returns the NAMESPACE/NAME of each claim, or the volume's name if it has no claim
  * @throws AppError with a remedy and without secrets
  */
-export function listDetaching(kubeconfig: string, node: string, limits: Limits): Promise<readonly string[]> {
-  return withApi(kubeconfig, limits, async (api) => {
-    const attached = (await readList(api, attachments)).filter(({ spec }) => spec.nodeName === node);
+export function listDetachingVolumes(
+  kubeconfig: string,
+  node: string,
+  limits: ApiRequestOptions,
+): Promise<readonly string[]> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const attached = (await readResourceList(api, attachmentsListRequest)).filter(({ spec }) => spec.nodeName === node);
     if (attached.length === 0) return [];
-    const fieldSelector = `spec.nodeName=${node},${podsList.fieldSelector}`;
+    const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
     const [all, used] = await Promise.all([
-      readList(api, volumes),
-      readList(api, { ...podsList, fieldSelector, item: claimsOfPod }),
+      readResourceList(api, volumesListRequest),
+      readResourceList(api, { ...podsListRequest, fieldSelector, item: podClaimsSchema }),
     ]);
     const inUse = new Set(used.flat());
     const claims = new Map(all.map(({ metadata: { name }, spec }) => [name, spec.claimRef]));

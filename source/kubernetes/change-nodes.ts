@@ -2,8 +2,8 @@ import { cordonPatch } from '../domain/kubernetes-nodes.ts';
 import { isEvicted } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
-import { type Limits, withApi } from './api.ts';
-import { nodesList, podsList, readList } from './read-kubernetes.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { nodesListRequest, podsListRequest, readResourceList } from './read-kubernetes.ts';
 
 /**
  * Cordons or uncordons a node, as `kubectl cordon` does.
@@ -11,32 +11,37 @@ import { nodesList, podsList, readList } from './read-kubernetes.ts';
  * @param name - the node's name in Kubernetes
  * @throws AppError without secrets if the API server refuses or does not respond
  */
-export async function cordonNode(kubeconfig: string, name: string, cordoned: boolean, limits: Limits): Promise<void> {
-  await withApi(kubeconfig, limits, (api) =>
+export async function cordonNode(
+  kubeconfig: string,
+  name: string,
+  cordoned: boolean,
+  limits: ApiRequestOptions,
+): Promise<void> {
+  await withKubernetesClient(kubeconfig, limits, (api) =>
     api.patch(`/api/v1/nodes/${encodeURIComponent(name)}`, `the node ${name}`, cordonPatch(cordoned)),
   );
 }
 
 /** Lists all Node objects. The kubeconfig is never stored. Throws an AppError with a remedy and without secrets. */
-export function listNodes(kubeconfig: string, limits: Limits): Promise<KubernetesReport['nodes']> {
-  return withApi(kubeconfig, limits, (api) => readList(api, nodesList));
+export function listNodes(kubeconfig: string, limits: ApiRequestOptions): Promise<KubernetesReport['nodes']> {
+  return withKubernetesClient(kubeconfig, limits, (api) => readResourceList(api, nodesListRequest));
 }
 
 /** Node names follow RFC 1123. With an empty name or only dots, the path would refer to all Nodes. */
-const nodeNames = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
+const nodeNamePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /**
  * Deletes a Node object, as `kubectl delete node` does.
  * @param name - the node's name in Kubernetes
  * @throws AppError if the API server refuses, or does not respond (the Node may then still have been deleted)
  */
-export async function deleteNode(kubeconfig: string, name: string, limits: Limits): Promise<void> {
-  if (!nodeNames.test(name)) throw new AppError('other', `${JSON.stringify(name)} is not a valid Node name`);
-  await withApi(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
+export async function deleteNode(kubeconfig: string, name: string, limits: ApiRequestOptions): Promise<void> {
+  if (!nodeNamePattern.test(name)) throw new AppError('other', `${JSON.stringify(name)} is not a valid Node name`);
+  await withKubernetesClient(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
 }
 
 /** Describes a pod that is still on a node being drained. */
-interface LeftPod {
+interface RemainingPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;
   /** This is the API server's reason for refusing the eviction, or null if the pod is being stopped. */
@@ -55,21 +60,21 @@ interface LeftPod {
 export function evictPods(
   kubeconfig: string,
   node: string,
-  limits: Limits,
-  before: (path: string) => void,
+  limits: ApiRequestOptions,
+  beforeEviction: (path: string) => void,
   keepsUnmanaged = false,
-): Promise<readonly LeftPod[]> {
-  const fieldSelector = `spec.nodeName=${node},${podsList.fieldSelector}`;
-  return withApi(kubeconfig, limits, async (api) => {
-    const pods = await readList(api, { ...podsList, fieldSelector });
-    const going = pods.filter((pod) => isEvicted(pod) && !(keepsUnmanaged && pod.controller === null));
+): Promise<readonly RemainingPod[]> {
+  const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const pods = await readResourceList(api, { ...podsListRequest, fieldSelector });
+    const evictable = pods.filter((pod) => isEvicted(pod) && !(keepsUnmanaged && pod.controller === null));
     return Promise.all(
-      going.map(async ({ namespace, name, isTerminating }): Promise<LeftPod> => {
+      evictable.map(async ({ namespace, name, isTerminating }): Promise<RemainingPod> => {
         const pod = `${namespace}/${name}`;
         if (isTerminating) return { pod, refusal: null };
-        const [inNamespace, called] = [namespace, name].map(encodeURIComponent);
-        const path = `/api/v1/namespaces/${inNamespace}/pods/${called}/eviction`;
-        before(path);
+        const [encodedNamespace, encodedName] = [namespace, name].map(encodeURIComponent);
+        const path = `/api/v1/namespaces/${encodedNamespace}/pods/${encodedName}/eviction`;
+        beforeEviction(path);
         const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } };
         return { pod, refusal: await api.evict(path, `the pod ${pod}`, eviction) };
       }),

@@ -7,35 +7,39 @@ import type { ApiConnection } from './kubeconfig.ts';
 const maxServerMessageLength = 200;
 
 /** A server may echo the token, even with invisible characters inside it, so it is redacted after sanitising. */
-function clean({ token }: ApiConnection, text: string): string {
+function sanitizeAndRedactToken({ token }: ApiConnection, text: string): string {
   const line = sanitizeLine(text);
   return sanitizeMessage(token === null ? line : line.replaceAll(token, '…'));
 }
 
 /** The message names the API server's address, and contains nothing that was sent to the server. */
-export function apiFailure(connection: ApiConnection, kind: FailureKind, what: string, hint: string): AppError {
-  return new AppError(kind, clean(connection, `the Kubernetes API at ${connection.url.host} ${what}`), hint);
+export function createApiError(connection: ApiConnection, kind: FailureKind, what: string, hint: string): AppError {
+  return new AppError(
+    kind,
+    sanitizeAndRedactToken(connection, `the Kubernetes API at ${connection.url.host} ${what}`),
+    hint,
+  );
 }
 
-interface Rule {
+interface ConnectionErrorRule {
   readonly pattern: RegExp;
   readonly kind: FailureKind;
   readonly what: string;
   readonly hint: string;
 }
 
-const reach = (): string =>
+const reachabilityHint = (): string =>
   `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\`; a jump host often reaches port 50000 but not 6443`;
-const wrongServer = 'check the cluster endpoint in the machine configuration, and any proxy in between';
+const wrongServerHint = 'check the cluster endpoint in the machine configuration, and any proxy in between';
 
 /** The rules match the error codes of Node.js and OpenSSL, and are tried in order. */
-const rules = (): readonly Rule[] => [
-  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: reach() },
+const connectionErrorRules = (): readonly ConnectionErrorRule[] => [
+  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: reachabilityHint() },
   {
     pattern: /^(EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|EADDRNOTAVAIL)$/,
     kind: 'no-route',
     what: 'cannot be reached: no route to it',
-    hint: reach(),
+    hint: reachabilityHint(),
   },
   {
     pattern: /^(ENOTFOUND|EAI_AGAIN)$/,
@@ -47,7 +51,7 @@ const rules = (): readonly Rule[] => [
     pattern: /^ETIMEDOUT$/,
     kind: 'timeout',
     what: 'cannot be reached: the connection timed out',
-    hint: reach(),
+    hint: reachabilityHint(),
   },
   {
     pattern: /^CERT_HAS_EXPIRED$/,
@@ -77,41 +81,41 @@ const rules = (): readonly Rule[] => [
     pattern: /^(ERR_SSL_|EPROTO)/,
     kind: 'certificate',
     what: 'does not speak TLS as expected',
-    hint: wrongServer,
+    hint: wrongServerHint,
   },
-  { pattern: /^HPE_/, kind: 'parse', what: 'sent a response that is not HTTP', hint: wrongServer },
+  { pattern: /^HPE_/, kind: 'parse', what: 'sent a response that is not HTTP', hint: wrongServerHint },
 ];
 
-const expired = {
+const expiredCertificateFailure = {
   kind: 'certificate-expired',
   what: 'rejects the client certificate: it has expired',
   hint: 'check the clock of this machine, and `.cluster.adminKubeconfig.certLifetime`: Talos issues a new one each time',
 } as const;
 
-function hasExpired({ certificateNotAfter }: ApiConnection): boolean {
+function isClientCertExpired({ certificateNotAfter }: ApiConnection): boolean {
   return certificateNotAfter !== null && certificateNotAfter <= Date.now();
 }
 
-export function connectionFailure(connection: ApiConnection, error: unknown): AppError {
+export function toConnectionError(connection: ApiConnection, error: unknown): AppError {
   if (error instanceof AppError) return error;
   const code = String((error as { code?: unknown } | null)?.code ?? '');
   // A server that rejects a client certificate may close the connection with or without an alert.
   const isEnded = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/.test(code);
   const { kind, what, hint } =
-    (isEnded && hasExpired(connection) ? expired : undefined) ??
-    (isEnded && code.includes('ALERT') ? refusedCertificate : undefined) ??
-    rules().find(({ pattern }) => pattern.test(code)) ??
-    broken;
-  return apiFailure(connection, kind, what, hint);
+    (isEnded && isClientCertExpired(connection) ? expiredCertificateFailure : undefined) ??
+    (isEnded && code.includes('ALERT') ? refusedCertificateFailure : undefined) ??
+    connectionErrorRules().find(({ pattern }) => pattern.test(code)) ??
+    brokenConnectionFailure;
+  return createApiError(connection, kind, what, hint);
 }
 
-const refusedCertificate = {
+const refusedCertificateFailure = {
   kind: 'certificate',
   what: 'rejects the client certificate',
   hint: 'check that the talosconfig belongs to this cluster',
 } as const;
 
-const broken = {
+const brokenConnectionFailure = {
   kind: 'unavailable',
   what: 'closed the connection before its response was complete',
   hint: 'try again, because the API server may be restarting; otherwise check for a proxy in between',
@@ -119,12 +123,12 @@ const broken = {
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
 function serverMessageSuffix(connection: ApiConnection, serverMessage: string): string {
-  const theirs = [...clean(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
-  return theirs === '' ? '' : `: ${theirs}`;
+  const clipped = [...sanitizeAndRedactToken(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
+  return clipped === '' ? '' : `: ${clipped}`;
 }
 
 /** Explains a status other than 200 for a request that changes `resource`, e.g. "the node intel". */
-export function changeFailure(
+export function toChangeRequestError(
   connection: ApiConnection,
   resource: string,
   status: number,
@@ -134,11 +138,11 @@ export function changeFailure(
   if (status === 403) {
     const hint =
       'the kubeconfig needs a Kubernetes role that may change nodes; the one that Talos gives os:admin has it';
-    return apiFailure(connection, 'permission', `does not allow changes to ${resource}${suffix}`, hint);
+    return createApiError(connection, 'permission', `does not allow changes to ${resource}${suffix}`, hint);
   }
   if (status === 404) {
     const hint = `check the name with \`${kubectlLine('get', 'nodes')}\``;
-    return apiFailure(connection, 'unimplemented', `does not know ${resource}${suffix}`, hint);
+    return createApiError(connection, 'unimplemented', `does not know ${resource}${suffix}`, hint);
   }
   return toHttpStatusError(connection, resource, status, serverMessage);
 }
@@ -151,9 +155,10 @@ export function toHttpStatusError(
   serverMessage: string,
 ): AppError {
   const suffix = serverMessageSuffix(connection, serverMessage);
-  const failure = (kind: FailureKind, what: string, hint: string) => apiFailure(connection, kind, what, hint);
+  const failure = (kind: FailureKind, what: string, hint: string) => createApiError(connection, kind, what, hint);
   if (status === 401) {
-    if (hasExpired(connection)) return failure(expired.kind, expired.what, expired.hint);
+    if (isClientCertExpired(connection))
+      return failure(expiredCertificateFailure.kind, expiredCertificateFailure.what, expiredCertificateFailure.hint);
     const hint = 'check that the talosconfig belongs to this cluster, and the clock of this machine';
     return failure('permission', `rejects these credentials${suffix}`, hint);
   }
@@ -162,25 +167,25 @@ export function toHttpStatusError(
       'the kubeconfig needs a Kubernetes role that may list nodes, pods and poddisruptionbudgets; the one that Talos gives os:admin has it';
     return failure('permission', `does not allow reading ${resource}${suffix}`, hint);
   }
-  if (status === 404) return failure('unimplemented', `has no list of ${resource}`, wrongServer);
+  if (status === 404) return failure('unimplemented', `has no list of ${resource}`, wrongServerHint);
   if (status === 429 || status >= 500) {
     return failure('unavailable', `returned ${status} for ${resource}${suffix}`, 'try again in a moment');
   }
   if (status >= 300 && status < 400) {
-    return failure('other', `returned a redirect (${status}), which is not followed`, wrongServer);
+    return failure('other', `returned a redirect (${status}), which is not followed`, wrongServerHint);
   }
-  return failure('other', `returned ${status} for ${resource}${suffix}`, wrongServer);
+  return failure('other', `returned ${status} for ${resource}${suffix}`, wrongServerHint);
 }
 
-export function unreadable(connection: ApiConnection, resource: string, isPage: boolean): AppError {
-  const what = isPage
+export function unreadableResponseError(connection: ApiConnection, resource: string, isHtml: boolean): AppError {
+  const what = isHtml
     ? 'returned a web page: something else responds at this address, such as a login or a proxy'
     : `sent an unreadable response for ${resource}`;
-  return apiFailure(connection, 'parse', what, wrongServer);
+  return createApiError(connection, 'parse', what, wrongServerHint);
 }
 
-export function tooMuch(connection: ApiConnection): AppError {
-  return apiFailure(
+export function responseTooLargeError(connection: ApiConnection): AppError {
+  return createApiError(
     connection,
     'output-limit',
     'sent a response that is too large',

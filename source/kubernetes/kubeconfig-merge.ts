@@ -2,19 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isSeq, Pair, type ToStringOptions, type YAMLMap, type YAMLSeq } from 'yaml';
 import type { EntryPlan, KubeconfigOffer, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
 import {
+  type ClusterKubeconfig,
   type KubeconfigFields,
-  type Offer,
-  parseFile,
-  readFileContent,
-  readOffer,
-  summarise,
-  unusableFile,
+  parseKubeconfigYaml,
+  readClusterKubeconfig,
+  readKubeconfigContent,
+  summarizeKubeconfig,
+  unusableKubeconfigError,
 } from './kubeconfig-summary.ts';
 
-const lists = { cluster: 'clusters', user: 'users', context: 'contexts' } as const;
+const listKeyByKind = { cluster: 'clusters', user: 'users', context: 'contexts' } as const;
 
 /** If left in an entry, these fields would conflict with the cluster's new values or take precedence over them. */
-const rivals: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
+const conflictingFieldsByKind: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
   cluster: ['certificate-authority', 'certificate-authority-data', 'insecure-skip-tls-verify', 'server'],
   user: [
     'client-certificate',
@@ -31,7 +31,7 @@ const rivals: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
   context: ['cluster', 'user'],
 };
 
-const ofOurOwn = 'apiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
+const emptyKubeconfigYaml = 'apiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
 
 /** Preserves the file's style. The library has one default for indenting lists, but two styles are common. */
 function detectYamlStyle(text: string): ToStringOptions {
@@ -46,26 +46,26 @@ function detectYamlStyle(text: string): ToStringOptions {
 
 function getOrCreateRoot(document: Document): YAMLMap {
   if (document.contents === null) document.contents = document.createNode({ apiVersion: 'v1', kind: 'Config' });
-  if (!isMap(document.contents)) throw unusableFile('is not a kubeconfig');
+  if (!isMap(document.contents)) throw unusableKubeconfigError('is not a kubeconfig');
   return document.contents;
 }
 
-function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
+function getOrCreateList(document: Document, kind: EntryPlan['kind']): YAMLSeq {
   const root = getOrCreateRoot(document);
-  const existing = root.get(lists[kind], true);
-  if (isAlias(existing)) throw unusableFile('has YAML aliases where entries must be written');
+  const existing = root.get(listKeyByKind[kind], true);
+  if (isAlias(existing)) throw unusableKubeconfigError('has YAML aliases where entries must be written');
   if (isSeq(existing)) {
     // In flow style (`[]`), the added entries would end up on one long line.
     if (existing.items.length === 0) existing.flow = false;
     return existing;
   }
-  const made = document.createNode([]) as YAMLSeq;
-  root.set(lists[kind], made);
-  return made;
+  const created = document.createNode([]) as YAMLSeq;
+  root.set(listKeyByKind[kind], created);
+  return created;
 }
 
 /** The name comes first, as in the entries that Talos writes. */
-function newEntry(document: Document, { kind, name }: EntryPlan, values: KubeconfigFields): YAMLMap {
+function createEntry(document: Document, { kind, name }: EntryPlan, values: KubeconfigFields): YAMLMap {
   const entry = document.createNode({}) as YAMLMap;
   entry.items.push(new Pair(document.createNode('name'), document.createNode(name)));
   entry.items.push(new Pair(document.createNode(kind), document.createNode(values)));
@@ -73,30 +73,30 @@ function newEntry(document: Document, { kind, name }: EntryPlan, values: Kubecon
 }
 
 /** The user's own fields, such as a proxy or a namespace, are kept. */
-function renew(content: YAMLMap, kind: EntryPlan['kind'], values: KubeconfigFields): void {
-  for (const field of rivals[kind]) if (!Object.hasOwn(values, field)) content.delete(field);
+function renewEntry(content: YAMLMap, kind: EntryPlan['kind'], values: KubeconfigFields): void {
+  for (const field of conflictingFieldsByKind[kind]) if (!Object.hasOwn(values, field)) content.delete(field);
   for (const [field, value] of Object.entries(values)) {
-    if (rivals[kind].includes(field) || !content.has(field)) content.set(field, value);
+    if (conflictingFieldsByKind[kind].includes(field) || !content.has(field)) content.set(field, value);
   }
 }
 
-function write(document: Document, entry: EntryPlan, values: KubeconfigFields): void {
+function writeEntry(document: Document, entry: EntryPlan, values: KubeconfigFields): void {
   const { kind, name, change } = entry;
   if (change === 'unchanged') return;
-  const list = listIn(document, kind);
-  const there = list.items.find((item): item is YAMLMap => isMap(item) && item.get('name') === name);
-  if (there === undefined) {
-    list.add(newEntry(document, entry, values));
+  const list = getOrCreateList(document, kind);
+  const existingEntry = list.items.find((item): item is YAMLMap => isMap(item) && item.get('name') === name);
+  if (existingEntry === undefined) {
+    list.add(createEntry(document, entry, values));
     return;
   }
-  const content = there.get(kind, true);
+  const content = existingEntry.get(kind, true);
   // Any other entry is replaced entirely, because another cluster's settings do not apply to this one.
-  if (change === 'renewed' && isMap(content)) renew(content, kind, values);
-  else there.set(kind, document.createNode(values));
+  if (change === 'renewed' && isMap(content)) renewEntry(content, kind, values);
+  else existingEntry.set(kind, document.createNode(values));
 }
 
 /** Returns everything that the merge must not change. */
-function getUntouchedContent(content: ReturnType<typeof readFileContent>, { entries }: KubeconfigPlan): unknown {
+function getUntouchedContent(content: ReturnType<typeof readKubeconfigContent>, { entries }: KubeconfigPlan): unknown {
   const without = (list: readonly { readonly name: string }[], entry: EntryPlan) =>
     list.filter(({ name }) => name !== entry.name || entry.change === 'unchanged');
   return {
@@ -117,32 +117,32 @@ function getUntouchedContent(content: ReturnType<typeof readFileContent>, { entr
  * @param before - the file's current text; null for a new file
  * @throws AppError `configuration`, without secrets, if the merge cannot be done safely
  */
-function mergedKubeconfig(before: string | null, offer: Offer, plan: KubeconfigPlan): string {
-  const hasReturns = before?.includes('\r\n') ?? false;
-  const text = (before ?? ofOurOwn).replaceAll('\r\n', '\n');
-  const document = parseFile(text);
-  const contentBefore = readFileContent(document);
+function mergeKubeconfig(before: string | null, offer: ClusterKubeconfig, plan: KubeconfigPlan): string {
+  const hasCrlf = before?.includes('\r\n') ?? false;
+  const text = (before ?? emptyKubeconfigYaml).replaceAll('\r\n', '\n');
+  const document = parseKubeconfigYaml(text);
+  const contentBefore = readKubeconfigContent(document);
   const { cluster, user, context } = plan.entries;
-  write(document, cluster, offer.cluster);
-  write(document, user, offer.user);
-  write(document, context, { ...offer.context, cluster: cluster.name, user: user.name });
+  writeEntry(document, cluster, offer.cluster);
+  writeEntry(document, user, offer.user);
+  writeEntry(document, context, { ...offer.context, cluster: cluster.name, user: user.name });
   const current = plan.writesCurrent ? context.name : contentBefore?.['current-context'] || '';
   if (plan.writesCurrent || before === null) getOrCreateRoot(document).set('current-context', current);
-  const result = stringified(document, text);
-  const contentAfter = readFileContent(parseFile(result));
+  const result = stringifyDocument(document, text);
+  const contentAfter = readKubeconfigContent(parseKubeconfigYaml(result));
   const isKept = isDeepStrictEqual(getUntouchedContent(contentBefore, plan), getUntouchedContent(contentAfter, plan));
   if (!isKept || (contentAfter?.['current-context'] || '') !== current) {
-    throw unusableFile('cannot be changed alone, because other entries share its content');
+    throw unusableKubeconfigError('cannot be changed alone, because other entries share its content');
   }
-  return hasReturns ? result.replaceAll('\n', '\r\n') : result;
+  return hasCrlf ? result.replaceAll('\n', '\r\n') : result;
 }
 
-function stringified(document: Document, text: string): string {
+function stringifyDocument(document: Document, text: string): string {
   try {
     return document.toString({ lineWidth: 0, ...detectYamlStyle(text) });
   } catch {
     // An alias refers to an anchor in the entry that was replaced.
-    throw unusableFile('has aliases to the entry that would be replaced');
+    throw unusableKubeconfigError('has aliases to the entry that would be replaced');
   }
 }
 
@@ -150,11 +150,11 @@ function stringified(document: Document, text: string): string {
  * Parses a cluster's kubeconfig. The result holds its secrets but never prints them.
  * @throws AppError `configuration`, whose message never includes the kubeconfig's content
  */
-export function openOffer(text: string): KubeconfigOffer {
-  const offer = readOffer(text);
+export function parseClusterKubeconfig(text: string): KubeconfigOffer {
+  const offer = readClusterKubeconfig(text);
   return {
     offered: offer.offered,
-    summarise: (file) => summarise(file, offer),
-    merged: (before, plan) => mergedKubeconfig(before, offer, plan),
+    summarise: (file) => summarizeKubeconfig(file, offer),
+    merged: (before, plan) => mergeKubeconfig(before, offer, plan),
   };
 }

@@ -7,7 +7,7 @@ import { AppError } from '../text/errors.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
 /** Only `offered` may be shown to the user. The entries contain secrets. */
-export interface Offer {
+export interface ClusterKubeconfig {
   readonly offered: Offered;
   readonly cluster: KubeconfigFields;
   readonly user: KubeconfigFields;
@@ -17,20 +17,20 @@ export interface Offer {
 /** These are the fields of a kubeconfig entry, apart from its name. */
 export type KubeconfigFields = Readonly<Record<string, unknown>>;
 
-const fields = z.record(z.string(), z.unknown());
-const named = z.looseObject({ name: z.string() });
-const offerSchema = z.object({
+const fieldsSchema = z.record(z.string(), z.unknown());
+const namedEntrySchema = z.looseObject({ name: z.string() });
+const clusterKubeconfigSchema = z.object({
   'current-context': z.string(),
-  contexts: z.array(z.object({ name: z.string(), context: fields })),
-  clusters: z.array(z.object({ name: z.string(), cluster: fields })),
-  users: z.array(z.object({ name: z.string(), user: fields })),
+  contexts: z.array(z.object({ name: z.string(), context: fieldsSchema })),
+  clusters: z.array(z.object({ name: z.string(), cluster: fieldsSchema })),
+  users: z.array(z.object({ name: z.string(), user: fieldsSchema })),
 });
 const createEntryListSchema = (key: string) =>
   z
-    .array(named.and(z.looseObject({ [key]: fields.nullish() })))
+    .array(namedEntrySchema.and(z.looseObject({ [key]: fieldsSchema.nullish() })))
     .nullish()
     .transform((value) => value ?? []);
-const fileSchema = z
+const kubeconfigFileSchema = z
   .looseObject({
     kind: z.literal('Config').nullish(),
     'current-context': z.string().nullish(),
@@ -43,7 +43,7 @@ const fileSchema = z
 /** The limit is in characters, and is enough for hundreds of clusters. */
 const maxKubeconfigLength = 4 * 1024 * 1024;
 
-export function unusableFile(problem: string): AppError {
+export function unusableKubeconfigError(problem: string): AppError {
   return new AppError(
     'configuration',
     `the existing file ${problem}`,
@@ -52,9 +52,9 @@ export function unusableFile(problem: string): AppError {
 }
 
 /** Reads the kubeconfig that the cluster issued. Throws an AppError `configuration` that never quotes its content. */
-export function readOffer(text: string): Offer {
+export function readClusterKubeconfig(text: string): ClusterKubeconfig {
   const { certificateNotAfter } = readKubeconfig(text);
-  const file = offerSchema.parse(parseDocument(text, { prettyErrors: false, logLevel: 'silent' }).toJS());
+  const file = clusterKubeconfigSchema.parse(parseDocument(text, { prettyErrors: false, logLevel: 'silent' }).toJS());
   const current = file.contexts.find(({ name }) => name === file['current-context']);
   const cluster = file.clusters.find(({ name }) => name === current?.context.cluster);
   const user = file.users.find(({ name }) => name === current?.context.user);
@@ -78,43 +78,43 @@ export function readOffer(text: string): Offer {
  * reported.
  * @throws AppError `configuration`
  */
-export function parseFile(text: string): Document {
-  if (text.length > maxKubeconfigLength) throw unusableFile('is larger than 4 MiB');
+export function parseKubeconfigYaml(text: string): Document {
+  if (text.length > maxKubeconfigLength) throw unusableKubeconfigError('is larger than 4 MiB');
   // At log level `silent`, the library would ignore every document but the first.
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
   const [error] = document.errors;
   if (!error) return document;
-  if (error.code === 'MULTIPLE_DOCS') throw unusableFile('has several YAML documents');
-  throw unusableFile(describeYamlError(text, error));
+  if (error.code === 'MULTIPLE_DOCS') throw unusableKubeconfigError('has several YAML documents');
+  throw unusableKubeconfigError(describeYamlError(text, error));
 }
 
 /** Returns the document's data. Throws an AppError `configuration` if it is not a kubeconfig. */
-export function readFileContent(document: Document): z.output<typeof fileSchema> {
+export function readKubeconfigContent(document: Document): z.output<typeof kubeconfigFileSchema> {
   let value: unknown;
   try {
     value = document.toJS();
   } catch {
     // The document has excessively nested aliases, or an alias without an anchor.
-    throw unusableFile('has aliases that cannot be resolved');
+    throw unusableKubeconfigError('has aliases that cannot be resolved');
   }
-  const result = fileSchema.safeParse(value ?? null);
+  const result = kubeconfigFileSchema.safeParse(value ?? null);
   if (!result.success) {
-    const place = result.error.issues[0]?.path.join('.') || 'the whole file';
-    throw unusableFile(`is not a kubeconfig (${place} has the wrong form)`);
+    const fieldPath = result.error.issues[0]?.path.join('.') || 'the whole file';
+    throw unusableKubeconfigError(`is not a kubeconfig (${fieldPath} has the wrong form)`);
   }
   const { data } = result;
   for (const key of ['clusters', 'users', 'contexts'] as const) {
     const names = (data?.[key] ?? []).map(({ name }) => name);
-    if (new Set(names).size < names.length) throw unusableFile(`has two ${key} of the same name`);
+    if (new Set(names).size < names.length) throw unusableKubeconfigError(`has two ${key} of the same name`);
   }
   return data;
 }
 
-const textOr = (value: unknown): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** Summarises an existing kubeconfig. Throws an AppError `configuration` if it is unreadable. */
-export function summarise(text: string, { cluster, user }: Offer): FileSummary {
-  const file = readFileContent(parseFile(text));
+export function summarizeKubeconfig(text: string, { cluster, user }: ClusterKubeconfig): FileSummary {
+  const file = readKubeconfigContent(parseKubeconfigYaml(text));
   const server = (value: unknown): string | null => {
     const { server: address } = (value ?? {}) as { server?: unknown };
     return typeof address === 'string' ? address : null;
@@ -127,8 +127,8 @@ export function summarise(text: string, { cluster, user }: Offer): FileSummary {
     })),
     users: (file?.users ?? []).map((one) => ({ name: one.name, isSame: isDeepStrictEqual(one.user, user) })),
     contexts: (file?.contexts ?? []).map(({ name, context }) => {
-      const { cluster: of, user: as } = (context ?? {}) as { cluster?: unknown; user?: unknown };
-      return { name, cluster: textOr(of), user: textOr(as) };
+      const { cluster: clusterName, user: userName } = (context ?? {}) as { cluster?: unknown; user?: unknown };
+      return { name, cluster: stringOrEmpty(clusterName), user: stringOrEmpty(userName) };
     }),
     current: file?.['current-context'] || null,
   };

@@ -10,7 +10,7 @@ export interface ApiConnection {
   /** This is the server's URL. Its path, if any, is prepended to the path of every request. */
   readonly url: URL;
   /** This is null for `http:`, which is only accepted for loopback addresses. */
-  readonly tls: Tls | null;
+  readonly tls: TlsSettings | null;
   readonly token: string | null;
   /** This is the kubeconfig's `proxy-url`, if any. It takes precedence over HTTPS_PROXY and NO_PROXY. */
   readonly proxy: URL | null;
@@ -18,7 +18,7 @@ export interface ApiConnection {
   readonly certificateNotAfter: number | null;
 }
 
-interface Tls {
+interface TlsSettings {
   /** The context holds the cluster's CA, and the client certificate with its key. */
   readonly context: SecureContext;
   /** If set, the server's certificate must have this name instead of the one in the URL. */
@@ -40,15 +40,15 @@ const userSchema = z.object({
   exec: z.unknown().optional(),
   'auth-provider': z.unknown().optional(),
 });
-const fileSchema = z.object({
+const kubeconfigSchema = z.object({
   'current-context': z.string(),
   contexts: z.array(z.object({ name: z.string(), context: z.object({ cluster: z.string(), user: z.string() }) })),
   clusters: z.array(z.object({ name: z.string(), cluster: clusterSchema })),
   users: z.array(z.object({ name: z.string(), user: userSchema })),
 });
 
-type User = z.output<typeof userSchema>;
-type Cluster = z.output<typeof clusterSchema>;
+type KubeconfigUser = z.output<typeof userSchema>;
+type KubeconfigCluster = z.output<typeof clusterSchema>;
 
 /** This limit is far above the size of any single-cluster kubeconfig. */
 const maxKubeconfigLength = 1024 * 1024;
@@ -59,16 +59,18 @@ const maxKubeconfigLength = 1024 * 1024;
  * credentials. The message never includes the kubeconfig's content.
  */
 export function readKubeconfig(text: string): ApiConnection {
-  const { cluster, user } = currentContext(parse(text));
+  const { cluster, user } = resolveCurrentContext(parseKubeconfigText(text));
   const url = parseServerUrl(cluster);
   const token = getValidToken(user);
-  const certificate = decoded(user['client-certificate-data']);
+  const certificate = decodeBase64(user['client-certificate-data']);
   if (token === null && certificate === null) {
-    throw user.exec || user['auth-provider'] ? needsPlugin() : unusable('has neither a client certificate nor a token');
+    throw user.exec || user['auth-provider']
+      ? loginPluginError()
+      : invalidKubeconfigError('has neither a client certificate nor a token');
   }
   const proxy = parseProxyUrl(cluster);
   if (url.protocol === 'http:') return { url, tls: null, token, proxy, certificateNotAfter: null };
-  const context = createTlsContext(cluster, certificate, decoded(user['client-key-data']));
+  const context = createTlsContext(cluster, certificate, decodeBase64(user['client-key-data']));
   return {
     url,
     tls: { context, serverName: cluster['tls-server-name'] || null },
@@ -78,7 +80,7 @@ export function readKubeconfig(text: string): ApiConnection {
   };
 }
 
-function unusable(problem: string): AppError {
+function invalidKubeconfigError(problem: string): AppError {
   return new AppError(
     'configuration',
     `the kubeconfig ${problem}`,
@@ -86,7 +88,7 @@ function unusable(problem: string): AppError {
   );
 }
 
-function needsPlugin(): AppError {
+function loginPluginError(): AppError {
   return new AppError(
     'configuration',
     'the kubeconfig needs a login program (exec), and talos-tui never runs a program that a node names',
@@ -94,68 +96,71 @@ function needsPlugin(): AppError {
   );
 }
 
-function parse(text: string): z.output<typeof fileSchema> {
-  if (text.trim() === '') throw unusable('is empty');
-  if (text.length > maxKubeconfigLength) throw unusable('is larger than 1 MiB');
-  const result = fileSchema.safeParse(fromYaml(text));
-  if (!result.success) throw unusable('has a wrong format');
+function parseKubeconfigText(text: string): z.output<typeof kubeconfigSchema> {
+  if (text.trim() === '') throw invalidKubeconfigError('is empty');
+  if (text.length > maxKubeconfigLength) throw invalidKubeconfigError('is larger than 1 MiB');
+  const result = kubeconfigSchema.safeParse(parseYamlSafely(text));
+  if (!result.success) throw invalidKubeconfigError('has a wrong format');
   return result.data;
 }
 
 /** The yaml library's own error messages quote the text, so they are not passed on. */
-function fromYaml(text: string): unknown {
+function parseYamlSafely(text: string): unknown {
   try {
     const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
     if (document.errors.length === 0) return document.toJS();
   } catch {
     // A document with too many aliases is also reported as invalid.
   }
-  throw unusable('is not valid YAML');
+  throw invalidKubeconfigError('is not valid YAML');
 }
 
-function currentContext(file: z.output<typeof fileSchema>): { cluster: Cluster; user: User } {
+function resolveCurrentContext(file: z.output<typeof kubeconfigSchema>): {
+  cluster: KubeconfigCluster;
+  user: KubeconfigUser;
+} {
   const context = file.contexts.find(({ name }) => name === file['current-context'])?.context;
   const cluster = file.clusters.find(({ name }) => name === context?.cluster)?.cluster;
   const user = file.users.find(({ name }) => name === context?.user)?.user;
-  if (!cluster || !user) throw unusable('has no complete current context');
+  if (!cluster || !user) throw invalidKubeconfigError('has no complete current context');
   return { cluster, user };
 }
 
 /** Only literal loopback addresses match, because a host name could resolve to anywhere. */
-const loopback = /^(127\.\d+\.\d+\.\d+|\[::1\])$/;
+const loopbackAddressPattern = /^(127\.\d+\.\d+\.\d+|\[::1\])$/;
 
-function parseServerUrl({ server }: Cluster): URL {
+function parseServerUrl({ server }: KubeconfigCluster): URL {
   const url = URL.parse(server);
   if (!url || (url.protocol !== 'https:' && url.protocol !== 'http:')) {
-    throw unusable('has a server URL without https');
+    throw invalidKubeconfigError('has a server URL without https');
   }
-  if (url.username !== '' || url.password !== '') throw unusable('has a password in its server URL');
-  if (url.protocol === 'http:' && !loopback.test(url.hostname)) {
-    throw unusable('has a server without TLS, to which no credentials are sent');
+  if (url.username !== '' || url.password !== '') throw invalidKubeconfigError('has a password in its server URL');
+  if (url.protocol === 'http:' && !loopbackAddressPattern.test(url.hostname)) {
+    throw invalidKubeconfigError('has a server without TLS, to which no credentials are sent');
   }
   return url;
 }
 
-function parseProxyUrl({ 'proxy-url': text }: Cluster): URL | null {
+function parseProxyUrl({ 'proxy-url': text }: KubeconfigCluster): URL | null {
   if (!text) return null;
   const proxy = parseProxy(text);
-  if (proxy === null) throw unusable('has a proxy-url that is not an http, https or socks5 URL');
+  if (proxy === null) throw invalidKubeconfigError('has a proxy-url that is not an http, https or socks5 URL');
   return proxy;
 }
 
 /** The token goes into an HTTP header, so it may only have printable characters. */
-function getValidToken({ token }: User): string | null {
+function getValidToken({ token }: KubeconfigUser): string | null {
   if (!token) return null;
-  if (!/^[\x21-\x7e]+$/.test(token)) throw unusable('has an invalid token');
+  if (!/^[\x21-\x7e]+$/.test(token)) throw invalidKubeconfigError('has an invalid token');
   return token;
 }
 
-function decoded(data: string | null | undefined): string | null {
+function decodeBase64(data: string | null | undefined): string | null {
   return data ? Buffer.from(data, 'base64').toString() : null;
 }
 
-function createTlsContext(cluster: Cluster, certificate: string | null, key: string | null): SecureContext {
-  const authority = decoded(cluster['certificate-authority-data']);
+function createTlsContext(cluster: KubeconfigCluster, certificate: string | null, key: string | null): SecureContext {
+  const authority = decodeBase64(cluster['certificate-authority-data']);
   try {
     return createSecureContext({
       ...(authority === null ? {} : { ca: authority }),
@@ -163,7 +168,7 @@ function createTlsContext(cluster: Cluster, certificate: string | null, key: str
     });
   } catch {
     // OpenSSL's own error messages are not helpful.
-    throw unusable('has certificates or a key that cannot be read');
+    throw invalidKubeconfigError('has certificates or a key that cannot be read');
   }
 }
 

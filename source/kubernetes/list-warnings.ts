@@ -3,21 +3,21 @@ import { parseTimestamp } from '../domain/age.ts';
 import type { PodWarning } from '../domain/doctor/kubernetes.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { type Limits, withApi } from './api.ts';
-import { readList } from './read-kubernetes.ts';
-import { conditions, list, owners, readyChangedAt } from './schemas.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { readResourceList } from './read-kubernetes.ts';
+import { conditionsSchema, getReadyTransitionTime, nullableListSchema, ownerReferencesSchema } from './schemas.ts';
 
 const lineSchema = z
   .string()
   .nullish()
   .transform((text) => sanitizeLine(text ?? ''));
 
-const messageText = z
+const messageSchema = z
   .string()
   .nullish()
   .transform((text) => sanitizeMessage(text ?? ''));
 
-const moment = z.string().nullish().transform(parseTimestamp);
+const timestampSchema = z.string().nullish().transform(parseTimestamp);
 
 /** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
@@ -25,11 +25,11 @@ const eventSchema = z
     involvedObject: z.object({ kind: lineSchema, namespace: lineSchema, name: lineSchema }),
     type: lineSchema,
     reason: lineSchema,
-    message: messageText,
-    firstTimestamp: moment,
-    lastTimestamp: moment,
-    eventTime: moment,
-    series: z.object({ lastObservedTime: moment }).nullish(),
+    message: messageSchema,
+    firstTimestamp: timestampSchema,
+    lastTimestamp: timestampSchema,
+    eventTime: timestampSchema,
+    series: z.object({ lastObservedTime: timestampSchema }).nullish(),
   })
   .transform(({ involvedObject, type, reason, message, ...times }): readonly PodWarning[] => {
     if (type === 'Normal') return [];
@@ -39,16 +39,16 @@ const eventSchema = z
     return [{ namespace, object: `${kind}/${name}`, reason, message, at, lastAt }];
   });
 
-const containerState = z
+const containerStateSchema = z
   .object({
-    waiting: z.object({ reason: lineSchema, message: messageText }).nullish(),
+    waiting: z.object({ reason: lineSchema, message: messageSchema }).nullish(),
     running: z.object({ startedAt: lineSchema }).nullish(),
     terminated: z
       .object({
         containerID: lineSchema,
         exitCode: z.number(),
         reason: lineSchema,
-        message: messageText,
+        message: messageSchema,
         startedAt: lineSchema,
         finishedAt: lineSchema,
       })
@@ -56,44 +56,55 @@ const containerState = z
   })
   .nullish();
 
-const containers = list(
+const containerStatusesSchema = nullableListSchema(
   z.object({
     name: lineSchema,
     ready: z.boolean().default(false),
     restartCount: z.number().default(0),
-    state: containerState,
-    lastState: containerState,
+    state: containerStateSchema,
+    lastState: containerStateSchema,
   }),
 );
 
 /** Reports containers that are waiting, not ready or restarted. Events only explain a waiting pod for the first hour. */
 export const podWarningsSchema = z
   .object({
-    metadata: z.object({ namespace: lineSchema, name: lineSchema, deletionTimestamp: moment, ownerReferences: owners }),
+    metadata: z.object({
+      namespace: lineSchema,
+      name: lineSchema,
+      deletionTimestamp: timestampSchema,
+      ownerReferences: ownerReferencesSchema,
+    }),
     spec: z.object({ nodeName: lineSchema, runtimeClassName: lineSchema }).nullish(),
-    status: z.object({ conditions, initContainerStatuses: containers, containerStatuses: containers }).nullish(),
+    status: z
+      .object({
+        conditions: conditionsSchema,
+        initContainerStatuses: containerStatusesSchema,
+        containerStatuses: containerStatusesSchema,
+      })
+      .nullish(),
   })
   .transform(({ metadata, spec, status }): readonly PodWarning[] => {
     const { namespace, name, deletionTimestamp, ownerReferences } = metadata;
     const isDaemon = ownerReferences.some(({ kind }) => kind === 'DaemonSet');
     const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
-    const at = readyChangedAt(status?.conditions ?? []);
-    const about = { namespace, object: `Pod/${name}`, reason: '', ...(isDaemon && { isDaemon }) };
+    const at = getReadyTransitionTime(status?.conditions ?? []);
+    const base = { namespace, object: `Pod/${name}`, reason: '', ...(isDaemon && { isDaemon }) };
     const node = spec?.nodeName ?? '';
     if (deletionTimestamp !== null) {
       return [
         {
-          ...about,
+          ...base,
           message: 'deleted, but still there',
           at: deletionTimestamp,
           held: { state: 'Terminating', node },
         },
       ];
     }
-    const unplaced = status?.conditions.find((one) => one.type === 'PodScheduled' && one.status === 'False');
-    if (unplaced) {
-      const since = parseTimestamp(unplaced.lastTransitionTime);
-      return [{ ...about, message: unplaced.message ?? '', at: since, held: { state: 'Pending', node } }];
+    const unscheduled = status?.conditions.find((one) => one.type === 'PodScheduled' && one.status === 'False');
+    if (unscheduled) {
+      const since = parseTimestamp(unscheduled.lastTransitionTime);
+      return [{ ...base, message: unscheduled.message ?? '', at: since, held: { state: 'Pending', node } }];
     }
     return [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
       const { state, ready: isReady, restartCount: restarts, name: container } = one;
@@ -109,7 +120,7 @@ export const podWarningsSchema = z
         ...summarizeContainerStates([one]),
         ...(spec?.runtimeClassName && { runtimeClass: spec.runtimeClassName }),
       };
-      return [{ ...about, reason, message: `${reason}: ${message}`, at, pod }];
+      return [{ ...base, reason, message: `${reason}: ${message}`, at, pod }];
     });
   });
 
@@ -119,10 +130,14 @@ export const podWarningsSchema = z
  * @param isSmall - also reads the running pods of all namespaces, of which a large cluster has thousands
  * @throws AppError with a remedy and without secrets
  */
-export function listWarnings(kubeconfig: string, limits: Limits, isSmall = false): Promise<readonly PodWarning[]> {
-  return withApi(kubeconfig, limits, async (api) => {
+export function listPodWarnings(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  isSmall = false,
+): Promise<readonly PodWarning[]> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
     const lists = await Promise.all([
-      readList(api, {
+      readResourceList(api, {
         path: '/api/v1/events',
         resource: 'events',
         fieldSelector: 'type=Warning',
@@ -130,7 +145,7 @@ export function listWarnings(kubeconfig: string, limits: Limits, isSmall = false
       }),
       ...['status.phase=Pending', `${isSmall ? '' : 'metadata.namespace=kube-system,'}status.phase=Running`].map(
         (fieldSelector) =>
-          readList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podWarningsSchema }),
+          readResourceList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podWarningsSchema }),
       ),
     ]);
     return lists.flat(2);

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import type { PodReport } from '../domain/tabs/pods.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { type Limits, withApi } from './api.ts';
-import { podsList, readList } from './read-kubernetes.ts';
-import { list } from './schemas.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { nullableListSchema } from './schemas.ts';
 
 const lineSchema = z.string().transform(sanitizeLine);
 
-const units: Readonly<Record<string, number>> = {
+const multiplierBySuffix: Readonly<Record<string, number>> = {
   m: 1e-3,
   k: 1e3,
   M: 1e6,
@@ -20,20 +20,27 @@ const units: Readonly<Record<string, number>> = {
 };
 
 /** Parses a quantity such as "500m", "2Gi" or "129e6". The result is null if it is missing or in another form. */
-const quantity = z
+const quantitySchema = z
   .string()
   .nullish()
   .transform((text) => {
     const [, number, unit] = /^(\d+(?:\.\d+)?(?:e\d+)?)([mkMGT]|[KMGT]i)?$/.exec(text ?? '') ?? [];
-    return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
+    return number === undefined ? null : Number(number) * (multiplierBySuffix[unit ?? ''] ?? 1);
   });
 
 const stateReasonSchema = z
   .object({ reason: lineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
   .nullish();
-const state = z.object({ waiting: stateReasonSchema, terminated: stateReasonSchema }).nullish();
-const statuses = list(z.object({ name: lineSchema, restartCount: z.number().default(0), state, lastState: state }));
-const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
+const containerStateSchema = z.object({ waiting: stateReasonSchema, terminated: stateReasonSchema }).nullish();
+const containerStatusesSchema = nullableListSchema(
+  z.object({
+    name: lineSchema,
+    restartCount: z.number().default(0),
+    state: containerStateSchema,
+    lastState: containerStateSchema,
+  }),
+);
+const resourceLimitsSchema = z.object({ cpu: quantitySchema, memory: quantitySchema }).nullish();
 
 /** Parses one item of `GET /api/v1/pods`. */
 export const podReportSchema = z
@@ -41,9 +48,15 @@ export const podReportSchema = z
     metadata: z.object({ namespace: lineSchema, name: lineSchema }),
     spec: z.object({
       nodeName: lineSchema.default(''),
-      containers: list(z.object({ name: lineSchema, resources: z.object({ limits }).nullish() })),
+      containers: nullableListSchema(
+        z.object({ name: lineSchema, resources: z.object({ limits: resourceLimitsSchema }).nullish() }),
+      ),
     }),
-    status: z.object({ phase: lineSchema, initContainerStatuses: statuses, containerStatuses: statuses }),
+    status: z.object({
+      phase: lineSchema,
+      initContainerStatuses: containerStatusesSchema,
+      containerStatuses: containerStatusesSchema,
+    }),
   })
   .transform(({ metadata, spec, status }): PodReport => {
     // While an init container is failing, the other containers only report that the pod is initialising.
@@ -60,7 +73,7 @@ export const podReportSchema = z
           name,
           restarts: own?.restartCount ?? 0,
           waiting: own?.state?.waiting ? ((init ?? own.state.waiting).reason ?? 'waiting') : null,
-          lastEnd: (own?.state?.terminated ?? own?.lastState?.terminated)?.reason ?? null,
+          lastExitReason: (own?.state?.terminated ?? own?.lastState?.terminated)?.reason ?? null,
           memoryLimitBytes: resources?.limits?.memory ?? null,
           cpuLimitCores: resources?.limits?.cpu ?? null,
         };
@@ -73,7 +86,13 @@ export const podReportSchema = z
  * @param node - the node's name in Kubernetes; null for all nodes
  * @throws AppError with a remedy and without secrets
  */
-export function listNodePods(kubeconfig: string, node: string | null, limits: Limits): Promise<readonly PodReport[]> {
-  const fieldSelector = `${node === null ? '' : `spec.nodeName=${node},`}${podsList.fieldSelector}`;
-  return withApi(kubeconfig, limits, (api) => readList(api, { ...podsList, fieldSelector, item: podReportSchema }));
+export function listNodePods(
+  kubeconfig: string,
+  node: string | null,
+  limits: ApiRequestOptions,
+): Promise<readonly PodReport[]> {
+  const fieldSelector = `${node === null ? '' : `spec.nodeName=${node},`}${podsListRequest.fieldSelector}`;
+  return withKubernetesClient(kubeconfig, limits, (api) =>
+    readResourceList(api, { ...podsListRequest, fieldSelector, item: podReportSchema }),
+  );
 }

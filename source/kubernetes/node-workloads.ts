@@ -1,27 +1,39 @@
 import * as z from 'zod';
 import { type ListedWorkloads, staticPodId, type Workload } from '../domain/run/workloads.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type Limits, withApi } from './api.ts';
-import { podsList, readList } from './read-kubernetes.ts';
-import { conditions, list } from './schemas.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { conditionsSchema, nullableListSchema } from './schemas.ts';
 
 const lineSchema = z.string().transform(sanitizeLine);
-const named = z.object({ namespace: lineSchema, name: lineSchema });
+const namespacedNameSchema = z.object({ namespace: lineSchema, name: lineSchema });
 
-const detail = z.object({
+const stateDetailSchema = z.object({
   reason: lineSchema.nullish(),
   message: lineSchema.nullish(),
   exitCode: z.number().nullish(),
 });
-const state = z.object({ waiting: detail.nullish(), terminated: detail.nullish() }).nullish();
-const statuses = list(z.object({ restartCount: z.number().default(0), state, lastState: state }));
+const containerStateSchema = z
+  .object({ waiting: stateDetailSchema.nullish(), terminated: stateDetailSchema.nullish() })
+  .nullish();
+const containerStatusesSchema = nullableListSchema(
+  z.object({ restartCount: z.number().default(0), state: containerStateSchema, lastState: containerStateSchema }),
+);
 
 const podSchema = z.object({
-  metadata: named.extend({
+  metadata: namespacedNameSchema.extend({
     deletionTimestamp: z.string().nullish(),
-    ownerReferences: list(z.object({ kind: lineSchema, name: lineSchema, controller: z.boolean().nullish() })),
+    ownerReferences: nullableListSchema(
+      z.object({ kind: lineSchema, name: lineSchema, controller: z.boolean().nullish() }),
+    ),
   }),
-  status: z.object({ conditions, initContainerStatuses: statuses, containerStatuses: statuses }).nullish(),
+  status: z
+    .object({
+      conditions: conditionsSchema,
+      initContainerStatuses: containerStatusesSchema,
+      containerStatuses: containerStatusesSchema,
+    })
+    .nullish(),
 });
 
 type Pod = z.output<typeof podSchema>;
@@ -63,11 +75,13 @@ function toWorkloads(pod: Pod, node: string): readonly Workload[] {
   ];
 }
 
-const daemonSets = {
+const daemonSetsListRequest = {
   path: '/apis/apps/v1/daemonsets',
   resource: 'daemonsets',
   fieldSelector: null,
-  item: z.object({ metadata: named }).transform(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
+  item: z
+    .object({ metadata: namespacedNameSchema })
+    .transform(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
 } as const;
 
 /**
@@ -80,14 +94,15 @@ export function listWorkloads(
   kubeconfig: string,
   node: string,
   expected: readonly string[],
-  limits: Limits,
+  limits: ApiRequestOptions,
 ): Promise<ListedWorkloads> {
-  const fieldSelector = `spec.nodeName=${node},${podsList.fieldSelector}`;
-  return withApi(kubeconfig, limits, async (api) => {
-    const pods = await readList(api, { ...podsList, fieldSelector, item: podSchema });
+  const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const pods = await readResourceList(api, { ...podsListRequest, fieldSelector, item: podSchema });
     const workloads = pods.flatMap((pod) => toWorkloads(pod, node));
     const missing = expected.filter((id) => !workloads.some((one) => one.id === id));
-    const existing = missing.length === 0 ? [] : await readList(api, daemonSets).catch(() => missing);
+    const existing =
+      missing.length === 0 ? [] : await readResourceList(api, daemonSetsListRequest).catch(() => missing);
     return { workloads, deletedDaemonSets: missing.filter((id) => !existing.includes(id)) };
   });
 }

@@ -7,13 +7,13 @@ import { uncheckedStorage } from '../domain/storage/drivers.ts';
 import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { readAddOns } from './add-ons.ts';
-import { type Api, type Limits, withApi } from './api.ts';
-import { tooMuch, unreadable } from './failures.ts';
+import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
+import { responseTooLargeError, unreadableResponseError } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
-import { findGroups, readSystems, undiscovered } from './storage-systems.ts';
+import { discoverApiGroups, readDeclaredSystems, toDiscoveryFailure } from './storage-systems.ts';
 
 /** Describes how to list one kind of resource. */
-interface List<T extends z.ZodType> {
+interface ListRequest<T extends z.ZodType> {
   /** The path has the form "/api/v1/pods". */
   readonly path: string;
   /** Error messages use this name, e.g. "pods". */
@@ -26,7 +26,7 @@ interface List<T extends z.ZodType> {
 }
 
 /** A pod takes up to 20 kB, and a page is parsed in one go. */
-const pageSize = 250;
+const itemsPerPage = 250;
 
 /** This allows 250,000 items, which is more than any cluster has, and stops a server whose list never ends. */
 const maxPages = 1000;
@@ -35,50 +35,56 @@ const maxPages = 1000;
  * Reads all items of a list, page by page. A list that expires halfway is read once more from the start.
  * @throws AppError if the server responds with an error or the list expires again
  */
-export async function readList<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[]> {
+export async function readResourceList<T extends z.ZodType>(
+  api: KubernetesClient,
+  list: ListRequest<T>,
+): Promise<readonly z.output<T>[]> {
   const items = (await readPages(api, list)) ?? (await readPages(api, list));
-  if (!items) throw unreadable(api.connection, list.resource, false);
+  if (!items) throw unreadableResponseError(api.connection, list.resource, false);
   return items;
 }
 
 /** Returns null if a page has expired (410). */
-async function readPages<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[] | null> {
+async function readPages<T extends z.ZodType>(
+  api: KubernetesClient,
+  list: ListRequest<T>,
+): Promise<readonly z.output<T>[] | null> {
   const { path, resource, item } = list;
   const schema = z.object({
     metadata: z.object({ continue: z.string().nullish() }).nullish(),
     items: z.array(item).nullable(),
   });
   const items: z.output<T>[] = [];
-  let next = '';
+  let continueToken = '';
   for (let page = 0; page < maxPages; page += 1) {
-    const response = await api.get(`${path}?${query(list, next)}`, resource);
+    const response = await api.get(`${path}?${buildListQuery(list, continueToken)}`, resource);
     if (response === null) return null;
     const { success, data } = schema.safeParse(response);
-    if (!success) throw unreadable(api.connection, resource, false);
+    if (!success) throw unreadableResponseError(api.connection, resource, false);
     for (const one of data.items ?? []) items.push(one);
-    next = data.metadata?.continue ?? '';
-    if (next === '') return items;
+    continueToken = data.metadata?.continue ?? '';
+    if (continueToken === '') return items;
   }
-  throw tooMuch(api.connection);
+  throw responseTooLargeError(api.connection);
 }
 
-function query({ fieldSelector, labelSelector }: List<z.ZodType>, next: string): string {
+function buildListQuery({ fieldSelector, labelSelector }: ListRequest<z.ZodType>, continueToken: string): string {
   return new URLSearchParams({
-    limit: String(pageSize),
+    limit: String(itemsPerPage),
     ...(fieldSelector === null ? {} : { fieldSelector }),
     ...(labelSelector === undefined ? {} : { labelSelector }),
-    ...(next === '' ? {} : { continue: next }),
+    ...(continueToken === '' ? {} : { continue: continueToken }),
   }).toString();
 }
 
-export const nodesList = {
+export const nodesListRequest = {
   path: '/api/v1/nodes',
   resource: 'nodes',
   fieldSelector: null,
   item: nodeSchema,
 } as const;
 
-export const podsList = {
+export const podsListRequest = {
   path: '/api/v1/pods',
   resource: 'pods',
   // Finished job pods can far outnumber the others, and no drain waits for them.
@@ -86,7 +92,7 @@ export const podsList = {
   item: podSchema,
 } as const;
 
-const budgets = {
+const budgetsListRequest = {
   path: '/apis/policy/v1/poddisruptionbudgets',
   resource: 'poddisruptionbudgets',
   fieldSelector: null,
@@ -98,19 +104,19 @@ const budgets = {
  * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @throws AppError with a remedy and without secrets
  */
-export function readKubernetes(kubeconfig: string, limits: Limits): Promise<KubernetesReport> {
-  return withApi(kubeconfig, limits, async (api) => {
-    const [listed, running, budgeted, discovery] = await Promise.all([
-      readList(api, nodesList),
-      readList(api, podsList),
-      readList(api, budgets),
+export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptions): Promise<KubernetesReport> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const [nodeItems, running, budgetItems, discovery] = await Promise.all([
+      readResourceList(api, nodesListRequest),
+      readResourceList(api, podsListRequest),
+      readResourceList(api, budgetsListRequest),
       // If the lists arrive, the API server is responding, so a failure here only makes the storage unknown.
-      findGroups(api).catch(undiscovered),
+      discoverApiGroups(api).catch(toDiscoveryFailure),
     ]);
-    const core = { nodes: listed, pods: running, budgets: budgeted, now: api.now() };
+    const core = { nodes: nodeItems, pods: running, budgets: budgetItems, now: api.now() };
     const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
-      readSystems(discovery, { list: (list) => readList(api, list), core: async () => core }),
-      readAddOns('groups' in discovery ? discovery.groups : null, (list) => readList(api, list)),
+      readDeclaredSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
+      readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
     ]);
     const unchecked = uncheckedStorage(
       drivers,
@@ -132,18 +138,21 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
  * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @throws AppError if the API server does not respond; a system that cannot be read has a `problem` instead
  */
-export function readStorage(kubeconfig: string, limits: Limits): Promise<readonly StorageReading[]> {
-  return withApi(kubeconfig, limits, async (api) => {
+export function readStorageSystems(kubeconfig: string, limits: ApiRequestOptions): Promise<readonly StorageReading[]> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
     let shared: Promise<Omit<CoreObjects, 'pods' | 'now'>> | undefined;
     const readShared = async () => {
-      const [nodes, budgeted] = await Promise.all([readList(api, nodesList), readList(api, budgets)]);
-      return { nodes, budgets: budgeted };
+      const [nodes, budgetItems] = await Promise.all([
+        readResourceList(api, nodesListRequest),
+        readResourceList(api, budgetsListRequest),
+      ]);
+      return { nodes, budgets: budgetItems };
     };
-    return readSystems(await findGroups(api), {
-      list: (list) => readList(api, list),
+    return readDeclaredSystems(await discoverApiGroups(api), {
+      list: (list) => readResourceList(api, list),
       async core(labelSelector) {
         shared ??= readShared();
-        const selected = labelSelector === null ? [] : readList(api, { ...podsList, labelSelector });
+        const selected = labelSelector === null ? [] : readResourceList(api, { ...podsListRequest, labelSelector });
         const [rest, pods] = await Promise.all([shared, selected]);
         return { ...rest, pods, now: api.now() };
       },
@@ -155,6 +164,11 @@ export function readStorage(kubeconfig: string, limits: Limits): Promise<readonl
  * Lists the machines that have a Node object. The kubeconfig is never stored.
  * @throws AppError with a remedy and without secrets
  */
-export function listMachines(kubeconfig: string, limits: Limits): Promise<readonly KubernetesMachine[]> {
-  return withApi(kubeconfig, limits, (api) => readList(api, { ...nodesList, item: machineSchema }));
+export function listKubernetesMachines(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+): Promise<readonly KubernetesMachine[]> {
+  return withKubernetesClient(kubeconfig, limits, (api) =>
+    readResourceList(api, { ...nodesListRequest, item: machineSchema }),
+  );
 }

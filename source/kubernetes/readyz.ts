@@ -3,39 +3,43 @@ import https from 'node:https';
 import { connect } from 'node:tls';
 import type { Readyz } from '../domain/upgrade-k8s/serving.ts';
 import { AppError } from '../text/errors.ts';
-import type { Limits } from './api.ts';
-import { apiFailure, connectionFailure, toHttpStatusError } from './failures.ts';
+import type { ApiRequestOptions } from './api.ts';
+import { createApiError, toConnectionError, toHttpStatusError } from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
-import { bareHost, urlPort } from './proxy.ts';
-import { detourTo } from './requests.ts';
+import { getBareHostname, getUrlPort } from './proxy.ts';
+import { getTunnelFactory } from './requests.ts';
 
 /** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
-const servername = 'kubernetes';
+const tlsServerName = 'kubernetes';
 
 /** The list of all checks is about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;
 
-interface ReadyzLimits extends Limits {
+interface ReadyzLimits extends ApiRequestOptions {
   /** This is a shorter timeout for establishing the connection. */
   readonly connectMs?: number;
 }
 
 /** `openApi` is not used, because it goes to the cluster endpoint, which responds as long as any API server does. */
-function request(connection: ApiConnection, own: URL, { signal, dial }: Limits): http.ClientRequest {
+function createReadyzRequest(
+  connection: ApiConnection,
+  serverUrl: URL,
+  { signal, dial }: ApiRequestOptions,
+): http.ClientRequest {
   const { url, tls, token } = connection;
   const headers = {
-    host: own.host,
+    host: serverUrl.host,
     'user-agent': 'talos-tui',
     ...(token && { authorization: `Bearer ${token}` }),
   };
   const options = { path: '/readyz', headers, signal };
   // Only the practice cluster has no TLS. Its machines have no real addresses, so one local server responds for all.
   if (!tls) return http.request(url, { ...options, agent: false });
-  const detour = detourTo({ ...connection, url: own }, dial);
+  const tunnel = getTunnelFactory({ ...connection, url: serverUrl }, dial);
   const createConnection = () =>
     connect({
-      ...(detour ? { socket: detour() } : { host: bareHost(own), port: urlPort(own) }),
-      servername,
+      ...(tunnel ? { socket: tunnel() } : { host: getBareHostname(serverUrl), port: getUrlPort(serverUrl) }),
+      servername: tlsServerName,
       secureContext: tls.context,
       // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
       rejectUnauthorized: true,
@@ -56,29 +60,29 @@ async function readResponse(sent: http.ClientRequest): Promise<{ readonly status
 }
 
 /** Extracts "etcd" from a line such as "[-]etcd failed: reason withheld" (k8s.io/apiserver, pkg/server/healthz). */
-const failedChecks = (text: string): readonly string[] =>
+const parseFailedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
-async function requestReadyz(connection: ApiConnection, own: URL, limits: ReadyzLimits): Promise<Readyz> {
-  const named = { ...connection, url: own };
-  const over = new AbortController();
-  const giveUpAfter = (ms: number) => setTimeout(() => over.abort(ms), ms);
+async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: ReadyzLimits): Promise<Readyz> {
+  const named = { ...connection, url: serverUrl };
+  const controller = new AbortController();
+  const giveUpAfter = (ms: number) => setTimeout(() => controller.abort(ms), ms);
   const timer = giveUpAfter(limits.timeoutMs);
   const connecting = connection.tls && limits.connectMs ? giveUpAfter(limits.connectMs) : undefined;
   try {
-    const signal = AbortSignal.any([limits.signal, over.signal]);
-    const sent = request(connection, own, { ...limits, signal });
+    const signal = AbortSignal.any([limits.signal, controller.signal]);
+    const sent = createReadyzRequest(connection, serverUrl, { ...limits, signal });
     sent.once('socket', (socket) => socket.once('secureConnect', () => clearTimeout(connecting)));
     const { status, text } = await readResponse(sent);
     if (status === 200) return { kind: 'serving' };
-    if (status >= 500) return { kind: 'failing', checks: failedChecks(text) };
+    if (status >= 500) return { kind: 'failing', checks: parseFailedChecks(text) };
     return { kind: 'unasked', problem: toHttpStatusError(named, '/readyz', status, '').message };
   } catch (error) {
-    const { kind, message } = over.signal.aborted
-      ? apiFailure(named, 'timeout', `did not respond within ${over.signal.reason / 1000} s`, '')
-      : connectionFailure(named, error);
-    const isOfCertificate = kind === 'certificate' || kind === 'certificate-expired';
-    return { kind: isOfCertificate ? 'unasked' : 'silent', problem: message };
+    const { kind, message } = controller.signal.aborted
+      ? createApiError(named, 'timeout', `did not respond within ${controller.signal.reason / 1000} s`, '')
+      : toConnectionError(named, error);
+    const isCertificateError = kind === 'certificate' || kind === 'certificate-expired';
+    return { kind: isCertificateError ? 'unasked' : 'silent', problem: message };
   } finally {
     clearTimeout(timer);
     clearTimeout(connecting);
@@ -95,10 +99,10 @@ export async function checkReadyz(
   { host, port }: { readonly host: string; readonly port: number },
   limits: ReadyzLimits,
 ): Promise<Readyz> {
-  const own = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
-  if (own === null) return { kind: 'unasked', problem: 'its address is not valid' };
+  const serverUrl = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
+  if (serverUrl === null) return { kind: 'unasked', problem: 'its address is not valid' };
   try {
-    return await requestReadyz(readKubeconfig(kubeconfig), own, limits);
+    return await requestReadyz(readKubeconfig(kubeconfig), serverUrl, limits);
   } catch (error) {
     if (error instanceof AppError) return { kind: 'unasked', problem: error.message };
     throw error;

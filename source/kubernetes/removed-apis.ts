@@ -2,11 +2,11 @@ import * as z from 'zod';
 import { compareMinors } from '../domain/minors.ts';
 import { counted } from '../domain/words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type Api, type Limits, withApi } from './api.ts';
-import { unreadable } from './failures.ts';
+import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
+import { unreadableResponseError } from './failures.ts';
 
 /** Parses the JSON text of a list that has at most one item. */
-const countSchema = z
+const listCountSchema = z
   .string()
   .transform((text, context): unknown => {
     try {
@@ -24,11 +24,11 @@ const countSchema = z
   );
 
 /** Returns 0 for a resource that this Kubernetes version does not have. */
-async function countObjects(api: Api, resource: string): Promise<number> {
+async function countObjects(api: KubernetesClient, resource: string): Promise<number> {
   const text = await api.text(`/apis/${resource}?limit=1`, resource);
   if (text === null) return 0;
-  const { success, data } = countSchema.safeParse(text);
-  if (!success) throw unreadable(api.connection, resource, false);
+  const { success, data } = listCountSchema.safeParse(text);
+  if (!success) throw unreadableResponseError(api.connection, resource, false);
   return (data.items?.length ?? 0) + (data.metadata?.remainingItemCount ?? 0);
 }
 
@@ -36,11 +36,11 @@ async function countObjects(api: Api, resource: string): Promise<number> {
  * The API server records each deprecated API that is requested: `NAME{group="…",removed_release="1.32",resource="…",…}
  * 1`.
  */
-const requested = /^apiserver_requested_deprecated_apis\{(.*)\}/gm;
+const deprecatedApiMetricPattern = /^apiserver_requested_deprecated_apis\{(.*)\}/gm;
 
 /** Lists the requested resources that the upgrade removes, e.g. "flowschemas of flowcontrol.apiserver.k8s.io/v1beta3". */
-export function requestedApis(metrics: string, from: string, to: string): readonly string[] {
-  const names = [...metrics.matchAll(requested)].flatMap(([, labels = '']) => {
+export function findRequestedRemovedApis(metrics: string, from: string, to: string): readonly string[] {
+  const names = [...metrics.matchAll(deprecatedApiMetricPattern)].flatMap(([, labels = '']) => {
     const {
       group,
       version,
@@ -56,7 +56,7 @@ export function requestedApis(metrics: string, from: string, to: string): readon
 }
 
 /** Lists the APIs that the cluster still uses and that an upgrade between two Kubernetes minors removes. */
-export interface ApisInUse {
+export interface RemovedApiUsage {
   /** Some client has requested these APIs since this API server started. */
   readonly requested: readonly string[];
   /** These resources would be lost. Each entry includes the number of objects. */
@@ -69,19 +69,20 @@ export interface ApisInUse {
  * @param resources - the resources whose objects are counted
  * @throws AppError with a remedy and without secrets
  */
-export function readApisInUse(
+export function readRemovedApiUsage(
   kubeconfig: string,
   [from, to]: readonly [from: string, to: string],
   resources: readonly string[],
-  limits: Limits,
-): Promise<ApisInUse> {
-  return withApi(kubeconfig, limits, async (api) => {
+  limits: ApiRequestOptions,
+): Promise<RemovedApiUsage> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
     const metrics = await api.text('/metrics', 'metrics');
     // Every API server has `apiserver_` metrics, so a response without them comes from something else.
-    if (metrics === null || !/^apiserver_/m.test(metrics)) throw unreadable(api.connection, 'metrics', false);
+    if (metrics === null || !/^apiserver_/m.test(metrics))
+      throw unreadableResponseError(api.connection, 'metrics', false);
     const counts = await Promise.all(resources.map((one) => countObjects(api, one)));
     return {
-      requested: requestedApis(metrics, from, to),
+      requested: findRequestedRemovedApis(metrics, from, to),
       lost: resources.flatMap((resource, index) =>
         counts[index] ? [`${counted(counts[index], 'object')} of ${resource}`] : [],
       ),

@@ -2,21 +2,21 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tooMuch } from './failures.ts';
+import { responseTooLargeError } from './failures.ts';
 import type { ApiConnection } from './kubeconfig.ts';
-import { proxyFromEnvironment, urlPort } from './proxy.ts';
+import { getProxyFromEnvironment, getUrlPort } from './proxy.ts';
 import { isBudgetRefusal } from './status.ts';
-import { openTunnel } from './tunnel.ts';
+import { openApiTunnel } from './tunnel.ts';
 
 /** Opens a connection to "host:port" by some other route than this computer's own network. */
-export type Dial = (to: string) => Duplex;
+export type Dialer = (to: string) => Duplex;
 
 /** `timeoutMs` covers all requests together, not each one. */
-export interface Limits {
+export interface ApiRequestOptions {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   /** Without a dialer, this computer connects to the server directly or through its proxy. */
-  readonly dial?: Dial;
+  readonly dial?: Dialer;
 }
 
 /**
@@ -24,21 +24,21 @@ export interface Limits {
  * takes precedence, because this computer's proxy is of no use from there.
  * @throws AppError if the proxy's URL is not valid
  */
-export function detourTo(connection: ApiConnection, dial: Dial | undefined): (() => Duplex) | null {
+export function getTunnelFactory(connection: ApiConnection, dial: Dialer | undefined): (() => Duplex) | null {
   const { url, tls } = connection;
-  if (dial) return () => dial(`${url.hostname}:${urlPort(url)}`);
+  if (dial) return () => dial(`${url.hostname}:${getUrlPort(url)}`);
   // Without TLS, a proxy would see the token.
-  const proxy = tls && (connection.proxy ?? proxyFromEnvironment(url, process.env));
-  return proxy && (() => openTunnel(connection, proxy));
+  const proxy = tls && (connection.proxy ?? getProxyFromEnvironment(url, process.env));
+  return proxy && (() => openApiTunnel(connection, proxy));
 }
 
 /** Further requests wait for a free connection. */
-const connections = 3;
+const maxConnections = 3;
 
-function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Agent {
+function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOptions): http.Agent {
   const { tls } = connection;
-  const detour = detourTo(connection, dial);
-  const pool = { keepAlive: true, maxSockets: connections };
+  const tunnel = getTunnelFactory(connection, dial);
+  const pool = { keepAlive: true, maxSockets: maxConnections };
   const agent = tls
     ? new https.Agent({
         ...pool,
@@ -48,8 +48,8 @@ function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Age
         ...(tls.serverName === null ? {} : { servername: tls.serverName }),
       })
     : // Only real local sockets can be kept alive, not tunnelled streams.
-      new http.Agent({ ...pool, keepAlive: detour === null });
-  if (detour === null) return agent;
+      new http.Agent({ ...pool, keepAlive: tunnel === null });
+  if (tunnel === null) return agent;
   const connect = agent.createConnection.bind(agent);
   agent.createConnection = (options, callback) => {
     // Node also connects for a request that was aborted while it was queued, and nobody would close that tunnel.
@@ -58,22 +58,22 @@ function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Age
       return null;
     }
     // Given an existing stream, Node only adds TLS. Plain HTTP uses the stream as it is.
-    const socket = detour();
+    const socket = tunnel();
     return tls ? connect({ ...options, socket } as typeof options, callback) : socket;
   };
   return agent;
 }
 
 /** A timeout is needed because a machine that is off never responds, instead of refusing the connection. */
-const connectMs = 5000;
+const connectTimeoutMs = 5000;
 
-function send(url: URL, options: http.RequestOptions, body?: string): Promise<http.IncomingMessage> {
+function sendRequest(url: URL, options: http.RequestOptions, body?: string): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
     const request = (url.protocol === 'http:' ? http : https).request(url, options, resolve);
     request.on('socket', (socket) => {
       if (!socket.connecting) return;
-      const late = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
-      const timer = setTimeout(() => request.destroy(late), connectMs);
+      const timeoutError = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
+      const timer = setTimeout(() => request.destroy(timeoutError), connectTimeoutMs);
       socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
     });
     // The listener stays after the response has started, because an unhandled error would crash the program.
@@ -90,7 +90,7 @@ async function readResponseText(connection: ApiConnection, response: http.Incomi
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > maxResponseBytes) throw tooMuch(connection);
+    if (size > maxResponseBytes) throw responseTooLargeError(connection);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
@@ -109,37 +109,37 @@ const maxRetries = 10;
  * Returns the server's Retry-After delay, or null if the response is final. A disruption budget's refusal counts as
  * final, because the drain displays it and retries on its own.
  */
-function retryAfterMs({ status, headers, text }: ApiResponse): number | null {
+function getRetryDelayMs({ status, headers, text }: ApiResponse): number | null {
   const seconds = headers['retry-after'] ?? '';
   if ((status !== 429 && status < 500) || !/^\d+$/.test(seconds) || isBudgetRefusal(text)) return null;
   return Number(seconds) * 1000;
 }
 
-interface Body {
+interface RequestBody {
   readonly type: string;
   readonly value: object;
 }
 
-export interface Requests {
+export interface ApiRequester {
   /**
    * Sends a request and reads the whole response. It honours Retry-After if that fits within the timeout, since all our
    * requests are safe to repeat.
    * @throws AppError or a Node.js error
    */
-  readonly request: (method: string, path: string, body?: Body) => Promise<ApiResponse>;
+  readonly request: (method: string, path: string, body?: RequestBody) => Promise<ApiResponse>;
   /** Closes the remaining connections. */
   readonly close: () => void;
 }
 
 /** @throws AppError if the proxy's URL is not valid */
-export function openRequests(connection: ApiConnection, limits: Limits): Requests {
+export function createRequester(connection: ApiConnection, limits: ApiRequestOptions): ApiRequester {
   const { url, token } = connection;
   const { signal } = limits;
   const deadline = Date.now() + limits.timeoutMs;
-  const agent = agentFor(connection, limits);
+  const agent = createAgent(connection, limits);
   const base = url.pathname.replace(/\/+$/, '');
 
-  async function once(method: string, path: string, body?: Body): Promise<ApiResponse> {
+  async function requestOnce(method: string, path: string, body?: RequestBody): Promise<ApiResponse> {
     const headers = {
       accept: 'application/json',
       'user-agent': 'talos-tui',
@@ -147,7 +147,7 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
       ...(body && { 'content-type': body.type }),
     };
     const to = new URL(base + path, url.origin);
-    const response = await send(to, { agent, signal, method, headers }, body && JSON.stringify(body.value));
+    const response = await sendRequest(to, { agent, signal, method, headers }, body && JSON.stringify(body.value));
     const text = await readResponseText(connection, response);
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   }
@@ -156,8 +156,8 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
     close: () => agent.destroy(),
     async request(method, path, body) {
       for (let retries = 0; ; retries += 1) {
-        const result = await once(method, path, body);
-        const wait = retryAfterMs(result);
+        const result = await requestOnce(method, path, body);
+        const wait = getRetryDelayMs(result);
         if (wait === null || retries === maxRetries || Date.now() + wait >= deadline) return result;
         await sleep(wait, undefined, { signal });
       }

@@ -10,18 +10,18 @@ import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 const lineSchema = z.string().transform(sanitizeLine);
 
 /** Go omits an empty list or writes it as null. */
-export const list = <T extends z.ZodType>(item: T) =>
+export const nullableListSchema = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
     .nullish()
     .transform((items) => items ?? []);
 
-const record = z
+const stringRecordSchema = z
   .record(z.string(), z.string())
   .nullish()
   .transform((entries) => entries ?? {});
 
-export const conditions = list(
+export const conditionsSchema = nullableListSchema(
   z.object({
     type: z.string(),
     status: z.string(),
@@ -30,42 +30,59 @@ export const conditions = list(
   }),
 );
 
-function isReady(all: z.output<typeof conditions>): boolean {
+function isReady(all: z.output<typeof conditionsSchema>): boolean {
   return all.some(({ type, status }) => type === 'Ready' && status === 'True');
 }
 
 /** Returns when the Ready condition last changed, in ms since the epoch, or null if that is not reported. */
-export const readyChangedAt = (all: z.output<typeof conditions>): number | null =>
+export const getReadyTransitionTime = (all: z.output<typeof conditionsSchema>): number | null =>
   parseTimestamp(all.find(({ type }) => type === 'Ready')?.lastTransitionTime);
 
-const text = z
+const optionalStringSchema = z
   .string()
   .nullish()
   .transform((value) => value ?? '');
 
-const taints = list(z.object({ key: text, value: text, effect: text }));
-
-const tolerations = list(
-  z.object({ key: text, operator: text, value: text, effect: text }).transform(
-    ({ key, operator, value, effect }): Toleration => ({
-      key: key || null,
-      operator: operator || 'Equal',
-      value,
-      effect: effect || null,
-    }),
-  ),
+const taintsSchema = nullableListSchema(
+  z.object({ key: optionalStringSchema, value: optionalStringSchema, effect: optionalStringSchema }),
 );
 
-const internalAddresses = list(z.object({ type: text, address: lineSchema })).transform((addresses) =>
+const tolerationsSchema = nullableListSchema(
+  z
+    .object({
+      key: optionalStringSchema,
+      operator: optionalStringSchema,
+      value: optionalStringSchema,
+      effect: optionalStringSchema,
+    })
+    .transform(
+      ({ key, operator, value, effect }): Toleration => ({
+        key: key || null,
+        operator: operator || 'Equal',
+        value,
+        effect: effect || null,
+      }),
+    ),
+);
+
+const internalAddressesSchema = nullableListSchema(
+  z.object({ type: optionalStringSchema, address: lineSchema }),
+).transform((addresses) =>
   addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isAddress(address) ? [address] : [])),
 );
 
 /** Parses one item of `GET /api/v1/nodes`. */
 export const nodeSchema = z
   .object({
-    metadata: z.object({ name: lineSchema, labels: record }),
-    spec: z.object({ unschedulable: z.boolean().nullish(), taints }).nullish(),
-    status: z.object({ conditions, addresses: internalAddresses, volumesAttached: list(z.unknown()) }).nullish(),
+    metadata: z.object({ name: lineSchema, labels: stringRecordSchema }),
+    spec: z.object({ unschedulable: z.boolean().nullish(), taints: taintsSchema }).nullish(),
+    status: z
+      .object({
+        conditions: conditionsSchema,
+        addresses: internalAddressesSchema,
+        volumesAttached: nullableListSchema(z.unknown()),
+      })
+      .nullish(),
   })
   .transform(
     ({ metadata, spec, status }): LabelledNode => ({
@@ -80,20 +97,21 @@ export const nodeSchema = z
   );
 
 /** The kubelet, the CNI and node-problem-detector set these conditions. Others may be good when true. */
-const badCondition = /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
+const problemConditionPattern =
+  /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
 /** Parses the same item as `nodeSchema`, but extracts the facts about the machine. */
 export const machineSchema = z
   .object({
-    metadata: z.object({ name: lineSchema, labels: record }),
-    status: z.object({ conditions, addresses: internalAddresses }).nullish(),
+    metadata: z.object({ name: lineSchema, labels: stringRecordSchema }),
+    status: z.object({ conditions: conditionsSchema, addresses: internalAddressesSchema }).nullish(),
   })
   .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
-    const changedAt = readyChangedAt(status?.conditions ?? []);
+    const changedAt = getReadyTransitionTime(status?.conditions ?? []);
     const problems = (status?.conditions ?? [])
-      .filter((one) => one.status === 'True' && badCondition.test(one.type))
+      .filter((one) => one.status === 'True' && problemConditionPattern.test(one.type))
       .map((one) => ({
         type: one.type,
         message: one.message ?? '',
@@ -109,31 +127,39 @@ export const machineSchema = z
     };
   });
 
-export const owners = list(z.object({ kind: lineSchema, controller: z.boolean().nullish() }));
+export const ownerReferencesSchema = nullableListSchema(
+  z.object({ kind: lineSchema, controller: z.boolean().nullish() }),
+);
 
 /** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
-const mirror = 'kubernetes.io/config.mirror';
+const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
 
 /** A pod may take this long to stop unless it specifies otherwise. */
-const defaultGrace = 30;
+const defaultGraceSeconds = 30;
 
-const requirements = list(z.object({ key: z.string(), operator: z.string(), values: list(z.string()) }));
+const requirementsSchema = nullableListSchema(
+  z.object({ key: z.string(), operator: z.string(), values: nullableListSchema(z.string()) }),
+);
 
-const requiredNodes = z.object({
-  nodeSelectorTerms: list(z.object({ matchExpressions: requirements, matchFields: requirements })),
+const requiredNodesSchema = z.object({
+  nodeSelectorTerms: nullableListSchema(
+    z.object({ matchExpressions: requirementsSchema, matchFields: requirementsSchema }),
+  ),
 });
 
-const placement = z.object({
-  nodeSelector: record,
+const podPlacementSchema = z.object({
+  nodeSelector: stringRecordSchema,
   affinity: z
     .object({
-      nodeAffinity: z.object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodes.nullish() }).nullish(),
+      nodeAffinity: z
+        .object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodesSchema.nullish() })
+        .nullish(),
     })
     .nullish(),
 });
 
 /** The Gt and Lt operators are rare and are treated as satisfied, so that they raise no false warning. */
-function getNodeTerms({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
+function getNodeTerms({ nodeSelector, affinity }: z.output<typeof podPlacementSchema>): readonly NodeTerm[] {
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
   return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({
@@ -151,19 +177,23 @@ export const podSchema = z
     metadata: z.object({
       namespace: lineSchema,
       name: lineSchema,
-      labels: record,
-      annotations: record,
-      ownerReferences: owners,
+      labels: stringRecordSchema,
+      annotations: stringRecordSchema,
+      ownerReferences: ownerReferencesSchema,
       deletionTimestamp: z.string().nullish(),
     }),
-    spec: placement
-      .extend({ nodeName: lineSchema.nullish(), terminationGracePeriodSeconds: z.number().nullish(), tolerations })
+    spec: podPlacementSchema
+      .extend({
+        nodeName: lineSchema.nullish(),
+        terminationGracePeriodSeconds: z.number().nullish(),
+        tolerations: tolerationsSchema,
+      })
       .nullish(),
-    status: z.object({ phase: lineSchema.nullish(), conditions }).nullish(),
+    status: z.object({ phase: lineSchema.nullish(), conditions: conditionsSchema }).nullish(),
   })
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
-    const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGrace;
+    const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds;
     const nodeTerms = spec ? getNodeTerms(spec) : [];
     return {
       namespace: metadata.namespace,
@@ -173,22 +203,22 @@ export const podSchema = z
       phase: status?.phase ?? '',
       isReady: isReady(status?.conditions ?? []),
       isTerminating: Boolean(metadata.deletionTimestamp),
-      isStatic: Object.hasOwn(metadata.annotations, mirror) || controller === 'Node',
+      isStatic: Object.hasOwn(metadata.annotations, mirrorPodAnnotation) || controller === 'Node',
       controller,
       ...(spec?.tolerations.length ? { tolerations: spec.tolerations } : {}),
       ...(nodeTerms.length > 0 && { nodeTerms }),
-      ...(graceSeconds > defaultGrace && { graceSeconds }),
+      ...(graceSeconds > defaultGraceSeconds && { graceSeconds }),
     };
   });
 
 const selectorSchema = z
   .object({
-    matchLabels: record,
-    matchExpressions: requirements,
+    matchLabels: stringRecordSchema,
+    matchExpressions: requirementsSchema,
   })
   .transform((selector): LabelSelector => selector);
 
-const count = z
+const countSchema = z
   .number()
   .nullish()
   .transform((value) => value ?? 0);
@@ -198,7 +228,9 @@ export const budgetSchema = z
   .object({
     metadata: z.object({ namespace: lineSchema, name: lineSchema }),
     spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
-    status: z.object({ disruptionsAllowed: count, currentHealthy: count, desiredHealthy: count }).nullish(),
+    status: z
+      .object({ disruptionsAllowed: countSchema, currentHealthy: countSchema, desiredHealthy: countSchema })
+      .nullish(),
   })
   .transform(
     ({ metadata, spec, status }): DisruptionBudget => ({
@@ -207,6 +239,6 @@ export const budgetSchema = z
       disruptionsAllowed: status?.disruptionsAllowed ?? 0,
       currentHealthy: status?.currentHealthy ?? 0,
       desiredHealthy: status?.desiredHealthy ?? 0,
-      letsUnhealthyGo: spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow',
+      canEvictUnhealthy: spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow',
     }),
   );

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-export function jsonOrNothing(text: string): unknown {
+export function parseJsonOrUndefined(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
@@ -18,14 +18,17 @@ const statusSchema = z.object({
     .nullish(),
 });
 
-const statusIn = (text: string) => statusSchema.safeParse(jsonOrNothing(text)).data;
+const parseStatus = (text: string) => statusSchema.safeParse(parseJsonOrUndefined(text)).data;
 
 /** Returns the server's message from a response body, or "" if there is none. It is not sanitised. */
-export const statusMessage = (text: string): string => statusIn(text)?.message ?? '';
+export const getStatusMessage = (text: string): string => parseStatus(text)?.message ?? '';
 
 /** Returns the message for one kind of cause, or null if the response lacks that cause. It is not sanitised. */
-export function statusCause(text: string, reason: 'DisruptionBudget' | 'NamespaceTerminating'): string | null {
-  const cause = statusIn(text)?.details?.causes?.find((one) => one.reason === reason);
+export function getStatusCauseMessage(
+  text: string,
+  reason: 'DisruptionBudget' | 'NamespaceTerminating',
+): string | null {
+  const cause = parseStatus(text)?.details?.causes?.find((one) => one.reason === reason);
   return cause ? (cause.message ?? '') : null;
 }
 
@@ -35,7 +38,7 @@ export function statusCause(text: string, reason: 'DisruptionBudget' | 'Namespac
  */
 export const isAdmissionDenial = (text: string): boolean =>
   /^admission webhook "[^"]*" denied the request|ValidatingAdmissionPolicy '.*denied request: /.test(
-    statusMessage(text),
+    getStatusMessage(text),
   );
 
-export const isBudgetRefusal = (text: string): boolean => statusCause(text, 'DisruptionBudget') !== null;
+export const isBudgetRefusal = (text: string): boolean => getStatusCauseMessage(text, 'DisruptionBudget') !== null;

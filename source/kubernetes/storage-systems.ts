@@ -7,16 +7,16 @@ import type { CoreObjects, ObjectList, StorageSystem } from '../domain/storage/s
 import type { StorageReading } from '../domain/storage/types.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import type { Api } from './api.ts';
-import { unreadable } from './failures.ts';
-import { list } from './schemas.ts';
+import type { KubernetesClient } from './api.ts';
+import { unreadableResponseError } from './failures.ts';
+import { nullableListSchema } from './schemas.ts';
 
 /** This is null if the cluster does not list its API groups. */
-export type ApiGroups = ReadonlyMap<string, readonly string[]> | null;
+export type VersionsByApiGroup = ReadonlyMap<string, readonly string[]> | null;
 
-type Discovery = { readonly groups: ApiGroups } | { readonly problem: string };
+type ApiDiscoveryResult = { readonly groups: VersionsByApiGroup } | { readonly problem: string };
 
-interface Sources {
+interface ObjectReaders {
   readonly list: (list: {
     readonly path: string;
     readonly resource: string;
@@ -27,11 +27,13 @@ interface Sources {
   readonly core: (pods: string | null) => Promise<CoreObjects>;
 }
 
-const groupsSchema = z.object({
-  groups: z.array(z.object({ name: z.string(), versions: list(z.object({ version: z.string() })) })).nullable(),
+const apiGroupsSchema = z.object({
+  groups: z
+    .array(z.object({ name: z.string(), versions: nullableListSchema(z.object({ version: z.string() })) }))
+    .nullable(),
 });
 
-export const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
+export const isAppErrorOfKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
   error instanceof AppError && kinds.includes(error.kind);
 
 /** Rethrows anything that is not a failure of the cluster, i.e. a cancellation or a bug. */
@@ -40,29 +42,29 @@ export function getMessageOrRethrow(error: unknown): string {
   throw error;
 }
 
-export const undiscovered = (error: unknown): Discovery => ({ problem: getMessageOrRethrow(error) });
+export const toDiscoveryFailure = (error: unknown): ApiDiscoveryResult => ({ problem: getMessageOrRethrow(error) });
 
 /** Lists the API groups in one request. Throws an AppError if the API server does not respond. */
-export async function findGroups(api: Api): Promise<Discovery> {
+export async function discoverApiGroups(api: KubernetesClient): Promise<ApiDiscoveryResult> {
   try {
-    const { data } = groupsSchema.safeParse(await api.get('/apis', 'API groups'));
-    if (!data) throw unreadable(api.connection, 'API groups', false);
+    const { data } = apiGroupsSchema.safeParse(await api.get('/apis', 'API groups'));
+    if (!data) throw unreadableResponseError(api.connection, 'API groups', false);
     const groups = (data.groups ?? []).map(
       ({ name, versions }) => [name, versions.map(({ version }) => version)] as const,
     );
     return { groups: new Map(groups) };
   } catch (error) {
     // A proxy may forward only some paths. The lists themselves then show what is installed.
-    if (hasKind(error, 'unimplemented')) return { groups: null };
-    if (hasKind(error, 'permission', 'parse', 'other', 'output-limit')) return undiscovered(error);
+    if (isAppErrorOfKind(error, 'unimplemented')) return { groups: null };
+    if (isAppErrorOfKind(error, 'permission', 'parse', 'other', 'output-limit')) return toDiscoveryFailure(error);
     throw error;
   }
 }
 
-async function readObjects(
+async function readSystemObjects(
   { group, version }: StorageSystem,
   [resource, { api, isOptional, parse }]: readonly [string, ObjectList<unknown>],
-  sources: Sources,
+  sources: ObjectReaders,
 ): Promise<readonly unknown[]> {
   const name = api === undefined ? `${resource}.${group}` : resource;
   try {
@@ -74,7 +76,7 @@ async function readObjects(
     });
   } catch (error) {
     // A kind whose CRD is not installed has no objects.
-    if (hasKind(error, 'unimplemented')) return [];
+    if (isAppErrorOfKind(error, 'unimplemented')) return [];
     const failure =
       error instanceof ShapeError
         ? new AppError('parse', `talos-tui does not understand ${name}: ${error.message}`)
@@ -85,12 +87,12 @@ async function readObjects(
 }
 
 /** Returns null if only the system's CRDs are left. */
-async function readSystem(system: StorageSystem, sources: Sources): Promise<StorageReading | null> {
-  const read = (wanted: boolean) =>
+async function readStorageSystem(system: StorageSystem, sources: ObjectReaders): Promise<StorageReading | null> {
+  const read = (isMarker: boolean) =>
     Promise.all(
       Object.entries(system.lists)
-        .filter(([resource]) => system.detectedBy.includes(resource) === wanted)
-        .map(async (entry) => [entry[0], await readObjects(system, entry, sources)] as const),
+        .filter(([resource]) => system.detectedBy.includes(resource) === isMarker)
+        .map(async (entry) => [entry[0], await readSystemObjects(system, entry, sources)] as const),
     );
   const first = await read(true);
   if (first.every(([, objects]) => objects.length === 0)) return null;
@@ -99,16 +101,19 @@ async function readSystem(system: StorageSystem, sources: Sources): Promise<Stor
 }
 
 /** Every string in a reading is sanitised here, so that no storage system declaration can forget one. */
-function sanitized(value: unknown): unknown {
+function sanitizeDeep(value: unknown): unknown {
   // A string without spaces may be a name, which must stay exact.
   if (typeof value === 'string') return value.includes(' ') ? sanitizeMessage(value) : sanitizeLine(value);
-  if (Array.isArray(value)) return value.map(sanitized);
+  if (Array.isArray(value)) return value.map(sanitizeDeep);
   if (!isFields(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, sanitized(part)]));
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, sanitizeDeep(part)]));
 }
 
 /** Throws an AppError only if cancelled. */
-export async function readSystems(discovery: Discovery, sources: Sources): Promise<readonly StorageReading[]> {
+export async function readDeclaredSystems(
+  discovery: ApiDiscoveryResult,
+  sources: ObjectReaders,
+): Promise<readonly StorageReading[]> {
   if ('problem' in discovery) return [{ id: 'storage', title: 'Storage', problem: discovery.problem }];
   const readings = await Promise.all(
     declaredSystems.map(async (system) => {
@@ -116,7 +121,7 @@ export async function readSystems(discovery: Discovery, sources: Sources): Promi
       const versions = discovery.groups ? discovery.groups.get(group) : [version];
       if (versions === undefined) return null;
       if (versions.includes(version)) {
-        return readSystem(system, sources).catch((error: unknown) => ({
+        return readStorageSystem(system, sources).catch((error: unknown) => ({
           id,
           title,
           problem: getMessageOrRethrow(error),
@@ -129,5 +134,5 @@ export async function readSystems(discovery: Discovery, sources: Sources): Promi
       };
     }),
   );
-  return readings.flatMap((reading) => (reading === null ? [] : [sanitized(reading) as StorageReading]));
+  return readings.flatMap((reading) => (reading === null ? [] : [sanitizeDeep(reading) as StorageReading]));
 }

@@ -1,14 +1,14 @@
-import { type AuditedCall, auditedRunner } from '../talosctl/audited-runner.ts';
-import { certificateRunner } from '../talosctl/certificate-runner.ts';
-import { type Client, createClient } from '../talosctl/client.ts';
-import { readProgramVersion } from '../talosctl/program-version.ts';
-import type { Runner } from '../talosctl/runner.ts';
+import { type AuditedCall, createAuditedRunner } from '../talosctl/audited-runner.ts';
+import { withExpiredCertDetection } from '../talosctl/certificate-runner.ts';
+import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
+import { readTalosctlVersion } from '../talosctl/program-version.ts';
+import type { TalosctlRunner } from '../talosctl/runner.ts';
 import type { Transport } from './way.ts';
 
 export interface OpenClient {
-  readonly client: Client;
+  readonly client: TalosClient;
   /** Reads the version of another talosctl program. Its process is stopped along with the others. */
-  readonly readProgramVersion: (path: string, signal: AbortSignal) => ReturnType<typeof readProgramVersion>;
+  readonly readProgramVersion: (path: string, signal: AbortSignal) => ReturnType<typeof readTalosctlVersion>;
   /** Stops every child process. */
   stop(): Promise<void>;
 }
@@ -23,16 +23,16 @@ export function openClient(
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,
 ): OpenClient {
-  const runner = auditedRunner(certificateRunner(transport.open(talosctlPath), notAfter), note);
-  const others = new Set<Runner>();
+  const runner = createAuditedRunner(withExpiredCertDetection(transport.open(talosctlPath), notAfter), note);
+  const others = new Set<TalosctlRunner>();
   let version: string | undefined;
   return {
-    client: createClient(runner, () => version),
+    client: createTalosClient(runner, () => version),
     async readProgramVersion(path, signal) {
       const its = transport.open(path);
       others.add(its);
       try {
-        const result = await readProgramVersion(its, signal);
+        const result = await readTalosctlVersion(its, signal);
         if (path === talosctlPath && 'version' in result) version = result.version;
         return result;
       } finally {

@@ -20,7 +20,7 @@ import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.
 import { type ClusterStore, createClusterStore, update } from '../state/store.ts';
 import type { AuditedCall } from '../talosctl/audited-runner.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child.ts';
-import type { Client } from '../talosctl/client.ts';
+import type { TalosClient } from '../talosctl/client.ts';
 import type { ContainerName } from '../talosctl/parse/containers.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import { AppError } from '../text/errors.ts';
@@ -57,13 +57,13 @@ export interface Engine {
   /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
-  /** Reads the admin kubeconfig. Without `keepUp`, the first successful result is cached. */
+  /** Reads the admin kubeconfig. Without `keepUpdated`, the first successful result is cached. */
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
   /** This tracks the nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodes;
   readonly apiServers: ApiServerWatch;
   readonly storage: StorageWatch;
-  readonly client: Client;
+  readonly client: TalosClient;
   /** Every command that changes something is recorded in this log. */
   readonly audit: Audit;
   /** Registers a hook that runs before anything is stopped, so the shutdown is not mistaken for a cluster event. */
@@ -112,7 +112,7 @@ function openLogs(
   { logs }: Settings,
   store: ClusterStore,
   feed: Feed,
-  client: Client,
+  client: TalosClient,
 ): Pick<Engine, 'log' | 'archive' | 'logTail'> {
   const log = createLogStore();
   const archive = createArchive(logs.memoryMegabytes * bytesPerMegabyte);
@@ -158,7 +158,7 @@ const storageMs = 10_000;
 /** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
 function openStorage(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
   const storage = watchStorage(store, async (kubeconfig, limits) =>
-    (await reader()).readStorage(kubeconfig, dialled(transport, limits)),
+    (await reader()).readStorageSystems(kubeconfig, dialled(transport, limits)),
   );
   const readStorage = (kubeconfig: string): void => {
     if (showsHealth || readsStorage) void storage.read(kubeconfig, storageMs);
@@ -195,8 +195,8 @@ interface EngineOptions {
   /** This is awaited before any request to Kubernetes. */
   readonly beforeKubernetes: () => Promise<void>;
   /** This is false for a single snapshot, in which everything is read only once. */
-  readonly keepUp: boolean;
-  /** If true, storage is read, and with `keepUp` the API servers are checked even if nothing suggests a problem. */
+  readonly keepUpdated: boolean;
+  /** If true, storage is read, and with `keepUpdated` the API servers are checked even if nothing suggests a problem. */
   readonly showsHealth?: boolean;
   /** If true, storage is read even without `showsHealth`. */
   readonly readsStorage?: boolean;
@@ -206,7 +206,7 @@ interface EngineOptions {
 
 /** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
-  const { settings, transport, stateFolder, settleAgain, keepUp } = options;
+  const { settings, transport, stateFolder, settleAgain, keepUpdated: keepUp } = options;
   const { talosconfig, endpoints, context } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
   const audit = withIds(openAudit(stateFolder), talosconfig.clusterKey, () => store.getState());
@@ -224,7 +224,7 @@ export function startEngine(options: EngineOptions): Engine {
     isSnapshot: !keepUp && options.showsHealth === true,
   });
   feed.start();
-  if (keepUp) feed.keepUp();
+  if (keepUp) feed.keepUpdated();
   const silence = keepUp ? null : limitSilence(store, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
@@ -235,14 +235,14 @@ export function startEngine(options: EngineOptions): Engine {
     feed,
     readKubeconfig,
     async listMachines(kubeconfig, limits) {
-      const machines = await (await reader()).listMachines(kubeconfig, dialled(transport, limits));
+      const machines = await (await reader()).listKubernetesMachines(kubeconfig, dialled(transport, limits));
       readStorage(kubeconfig);
       return machines;
     },
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUp,
   });
-  if (keepUp) kubernetesNodes.keepUp();
+  if (keepUp) kubernetesNodes.keepUpdated();
   const apiServers = watchApiServers({
     cluster: store,
     client,
@@ -256,7 +256,7 @@ export function startEngine(options: EngineOptions): Engine {
     }),
     fixedNodes: settings.nodesFrom === 'configuration',
   });
-  if (keepUp) apiServers.keepUp(options.showsHealth ?? false);
+  if (keepUp) apiServers.keepUpdated(options.showsHealth ?? false);
   const first: (() => Promise<void>)[] = [];
   const unwatch = transport.link === null ? () => {} : showJump(store, transport.link);
   const watch = onReplaced(talosconfig.path, () => void reload(store, feed, settleAgain));

@@ -2,18 +2,18 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import {
   formatSearchedLocation,
-  namedTalosconfig,
-  ownTalosconfig,
-  type TalosconfigSearch,
+  getDefaultTalosconfigPath,
+  getExplicitTalosconfigPath,
+  type SearchedLocation,
 } from '../config/find-talosconfig.ts';
-import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
+import { getHostEnvironment, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
 import { isAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { setOwnKeys } from '../domain/own-keys.ts';
 import type { Download } from '../state/releases/read-lists.ts';
-import type { Program } from '../talosctl/commands.ts';
+import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/core/screen.ts';
 import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
@@ -59,7 +59,7 @@ export interface ClusterSetup {
   readonly typedNames: ReadonlyMap<string, string>;
   readonly transport: Transport;
   /** This is the local talosctl. */
-  readonly program: Program;
+  readonly program: TalosctlExecutable;
   /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
   readonly openLink: JumpSetup['openLink'];
   /** A new cluster is added to this talosconfig. */
@@ -89,7 +89,7 @@ export interface ClusterSetup {
 
 /** Describes what is missing and where it was searched for. */
 export interface Missing extends Failure {
-  readonly searched: readonly TalosconfigSearch[];
+  readonly searched: readonly SearchedLocation[];
 }
 
 export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
@@ -104,7 +104,7 @@ export async function find(
   demo: Demo | null,
   handOver: TerminalHandover,
 ): Promise<ClusterSetup> {
-  const places = userPlaces();
+  const places = getHostEnvironment();
   const setup =
     demo === null
       ? await findReal(wanted, places, handOver, null)
@@ -117,22 +117,22 @@ export async function find(
 }
 
 /** The name resolver is only loaded if a node is given by name. */
-async function addressed(settings: Settings, transport: Transport, places: Places): Promise<Addressed> {
+async function addressed(settings: Settings, transport: Transport, places: HostEnvironment): Promise<Addressed> {
   if (settings.nodes.every((node) => isAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
-  const remembered = readRemembered(stateFolder(places), settings).nodes;
+  const remembered = readRemembered(getStateFolder(places), settings).nodes;
   return withAddresses({ settings, transport, remembered });
 }
 
 /** @param origin - the program's startup options, if another context is being opened now */
 async function findReal(
   wanted: ProgramOptions,
-  places: Places,
+  places: HostEnvironment,
   handOver: TerminalHandover,
   origin: Origin | null,
 ): Promise<ClusterSetup> {
   const { flags } = wanted;
-  const newTalosconfig = wanted.createsTalosconfig && namedTalosconfig(places, flags.talosconfig);
+  const newTalosconfig = wanted.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
   const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
   const {
     settings: typed,
@@ -162,11 +162,11 @@ async function findReal(
     transport,
     program,
     openLink,
-    ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? ownTalosconfig(places),
+    ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? getDefaultTalosconfigPath(places),
     settleAgain: async () => (await addressed(await settle(pinned(flags, settings)), transport, places)).settings,
     beforeKubernetes: async () => {},
     faults: null,
-    stateFolder: stateFolder(places),
+    stateFolder: getStateFolder(places),
     practiceFingerprint: null,
     practiceConfiguration: null,
     reopen: () => findReal(wanted, places, handOver, origin),

@@ -3,15 +3,15 @@ import type { Settings } from '../config/settings.ts';
 import { dialledMs } from '../state/channel.ts';
 import { createEndpoints } from '../state/endpoints.ts';
 import { planFirstReads } from '../state/opening.ts';
-import type { Call, CallResult, Runner } from '../talosctl/runner.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from '../talosctl/runner.ts';
 import { startNodes, type Transport } from './way.ts';
 
 /** Lists the first calls that an engine with these settings makes (state/opening.ts). */
-export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
+export function firstCalls(settings: Settings): readonly [RunnerCall, ...RunnerCall[]] {
   const { nodes } = startNodes(settings);
   const { machineStatus, services, members } = planFirstReads(nodes);
   const endpoints = createEndpoints(settings.endpoints);
-  const call = (command: readonly string[], targets: readonly string[], timeoutMs = dialledMs): Call => ({
+  const call = (command: readonly string[], targets: readonly string[], timeoutMs = dialledMs): RunnerCall => ({
     command,
     nodes: targets,
     endpoint: endpoints.for(targets[0] ?? ''),
@@ -26,17 +26,17 @@ export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
   ];
 }
 
-const getCallKey = ({ command, nodes, endpoint, timeoutMs }: Call): string =>
+const getCallKey = ({ command, nodes, endpoint, timeoutMs }: RunnerCall): string =>
   JSON.stringify([command, nodes, endpoint, timeoutMs]);
 
 export interface Started {
   /** The first use of a prefetched call gets its response. Any other call runs as usual. */
-  readonly runner: Runner;
+  readonly runner: TalosctlRunner;
   /** This is the response to the first call. */
   readonly firstAnswer: Promise<CallResult>;
 }
 
-export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): Started {
+export function startCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, ...RunnerCall[]]): Started {
   const started = new Map<string, { readonly answer: Promise<CallResult>; readonly abort: AbortController }>();
   const answers = calls.map((call) => {
     const abort = new AbortController();
@@ -46,7 +46,7 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
     started.set(getCallKey(call), { answer: response, abort });
     return response;
   });
-  const taking: Runner = {
+  const taking: TalosctlRunner = {
     ...runner,
     run(call) {
       const known = started.get(getCallKey(call));
@@ -71,7 +71,7 @@ export interface StartupPrefetch {
 export async function prefetchStartupCalls(transport: Transport, settings: Settings): Promise<StartupPrefetch> {
   const calls = firstCalls(settings);
   const { runner, firstAnswer } = startCalls(transport.open(settings.talosctlPath), calls);
-  let first: Runner | null = runner;
+  let first: TalosctlRunner | null = runner;
   // Each call starts in its own turn of the event loop.
   for (const _ of calls) await setImmediate();
   const once: Transport = {

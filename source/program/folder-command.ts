@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { loadConfig } from '../config/load.ts';
-import { expandPath, userPlaces } from '../config/paths.ts';
-import type { Flags } from '../config/settings.ts';
+import { expandPath, getHostEnvironment } from '../config/paths.ts';
+import type { SettingsFlags } from '../config/settings.ts';
 import { isCommandTrusted, trustCommand } from '../config/trust.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -16,13 +16,13 @@ export interface FolderCommand {
 }
 
 /** @throws AppError `configuration` if neither config.json nor the folder names a command, or the folder is missing */
-export async function findFolderCommand(flags: Flags): Promise<FolderCommand> {
-  const places = userPlaces();
+export async function findFolderCommand(flags: SettingsFlags): Promise<FolderCommand> {
+  const places = getHostEnvironment();
   const { config, warnings } = await loadConfig(places, flags.config);
   const { workingDirectory, homeDirectory } = places;
   const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : null;
-  const { findUsualFolder } = await import('../folder/find-folder.ts');
-  const folder = named ?? config.configDirectory ?? (await findUsualFolder(workingDirectory));
+  const { findDefaultFolder } = await import('../folder/find-folder.ts');
+  const folder = named ?? config.configDirectory ?? (await findDefaultFolder(workingDirectory));
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     throw new AppError(
       'configuration',
@@ -30,9 +30,10 @@ export async function findFolderCommand(flags: Flags): Promise<FolderCommand> {
       'Set it with --folder PATH, or configDirectory in config.json.',
     );
   }
-  const { commandOfForm } = await import('../folder/forms/read-form.ts');
-  const { commandOfSecrets } = await import('../folder/heap/read-heap.ts');
-  const command = config.configCommand ?? (await commandOfForm(folder)) ?? (await commandOfSecrets(folder));
+  const { getGeneratorCommand } = await import('../folder/forms/read-form.ts');
+  const { getFolderDecryptCommand } = await import('../folder/heap/read-heap.ts');
+  const command =
+    config.configCommand ?? (await getGeneratorCommand(folder)) ?? (await getFolderDecryptCommand(folder));
   if (command === null) {
     throw new AppError(
       'configuration',

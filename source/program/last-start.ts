@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { type Places, stateFolder, variable } from '../config/paths.ts';
-import type { Flags } from '../config/settings.ts';
+import { getEnvVariable, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import type { SettingsFlags } from '../config/settings.ts';
 import { hash } from '../domain/hash.ts';
 import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
@@ -32,13 +32,13 @@ const maxFileBytes = 200_000;
 /** Together with the flags, these variables decide which configuration is read. */
 const variables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
-export function startKey(at: Places, flags: Flags): string {
-  const environment = variables.map((name) => variable(at, name));
+export function startKey(at: HostEnvironment, flags: SettingsFlags): string {
+  const environment = variables.map((name) => getEnvVariable(at, name));
   return JSON.stringify([flags, at.workingDirectory, at.homeDirectory, ...environment]);
 }
 
-export const getStartCachePath = (at: Places, key: string): string =>
-  path.join(stateFolder(at), 'starts', `${hash(key) % places}.json`);
+export const getStartCachePath = (at: HostEnvironment, key: string): string =>
+  path.join(getStateFolder(at), 'starts', `${hash(key) % places}.json`);
 
 /** Returns a string that changes whenever the file does. */
 export function readFileStamp(file: string): string {
@@ -50,7 +50,7 @@ const isText = (value: unknown): value is string => typeof value === 'string';
 const areTexts = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isText);
 
 /** Returns null if no such start was saved, or if its configuration has changed since. */
-export function readLastStart(at: Places, flags: Flags): LastStart | null {
+export function readLastStart(at: HostEnvironment, flags: SettingsFlags): LastStart | null {
   try {
     const key = startKey(at, flags);
     const file = getStartCachePath(at, key);

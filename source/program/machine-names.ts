@@ -6,8 +6,8 @@ import type { KubernetesMachine, Lists } from '../domain/kubernetes-nodes.ts';
 import { type NodeRecord, newNode, nodeName } from '../domain/node.ts';
 import { withSharedNames } from '../domain/same-names.ts';
 import { pause } from '../state/pause.ts';
-import { type Client, createClient } from '../talosctl/client.ts';
-import type { Reading, Via } from '../talosctl/reading.ts';
+import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
+import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { isCalled, nearestName, nodeNamesText, onlyNode } from './node-names.ts';
 import type { RememberedNodes } from './remembered.ts';
@@ -44,7 +44,7 @@ function listEndpointNodePairs({ settings, remembered }: NameSources): readonly 
 /** Returns the first response, because every control plane has the same lists. */
 async function readFromAnyNode<T>(
   sources: NameSources,
-  read: (node: string, via: Via) => Promise<Reading<T>>,
+  read: (node: string, via: RequestOptions) => Promise<Reading<T>>,
 ): Promise<T | null> {
   const done = new AbortController();
   const answers = listEndpointNodePairs(sources).map(async ([endpoint, node], index) => {
@@ -59,14 +59,14 @@ async function readFromAnyNode<T>(
   return first;
 }
 
-async function readKubernetes(client: Client, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
+async function readKubernetes(client: TalosClient, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
   const { settings, transport } = sources;
   if (settings.roles?.includes('os:admin') === false) return null;
   const kubeconfig = await readFromAnyNode(sources, (node, via) => client.readKubeconfig(node, 'file', via));
   if (kubeconfig === null) return null;
-  const { listMachines } = await import('../kubernetes/read-kubernetes.ts');
+  const { listKubernetesMachines } = await import('../kubernetes/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
-  return listMachines(kubeconfig, dialled(transport, limits)).catch(() => null);
+  return listKubernetesMachines(kubeconfig, dialled(transport, limits)).catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
@@ -128,7 +128,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
   };
 
   const runner = transport.open(settings.talosctlPath);
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   try {
     const members = await readFromAnyNode(sources, client.readMembers);
     machines = members === null ? [] : buildNodeRecords({ members, etcdMembers: null }, settings);

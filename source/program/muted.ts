@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { makePrivateFolder, replaceFile } from '../config/private-file.ts';
+import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
 import { hash } from '../domain/hash.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
@@ -26,7 +26,7 @@ export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] 
 export async function writeMutedIds(setup: Setup, cluster: Cluster, findings: readonly string[]): Promise<void> {
   const file = mutedFile(setup, cluster);
   await makePrivateFolder(path.dirname(file));
-  await replaceFile(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));
+  await replaceFileAtomically(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));
 }
 
 /** Returns the names muted in config.json and the IDs of individually muted findings. */

@@ -1,4 +1,4 @@
-import { didYouMean } from '../config/names.ts';
+import { findSimilarName } from '../config/names.ts';
 import { isAlike, toCanonicalHost } from '../domain/address.ts';
 import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
 import { formatShortList } from '../domain/words.ts';
@@ -41,5 +41,5 @@ const sorted = (text: string): string => [...text.toLowerCase()].toSorted().join
 
 /** Also matches a name whose letters are in the wrong order (`etdc`). Returns null if no name is close. */
 export function nearestName(wanted: string, names: readonly string[]): string | null {
-  return didYouMean(wanted, names) ?? names.find((name) => sorted(name) === sorted(wanted)) ?? null;
+  return findSimilarName(wanted, names) ?? names.find((name) => sorted(name) === sorted(wanted)) ?? null;
 }

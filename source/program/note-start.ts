@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { type Places, userConfigPath } from '../config/paths.ts';
-import type { Flags, Settings } from '../config/settings.ts';
-import { trustedFolders, trustListPath } from '../config/trust.ts';
-import { buildArguments } from '../talosctl/commands.ts';
+import { getUserConfigPath, type HostEnvironment } from '../config/paths.ts';
+import type { Settings, SettingsFlags } from '../config/settings.ts';
+import { getTrustListPath, trustedFoldersFile } from '../config/trust.ts';
+import { buildTalosctlArguments } from '../talosctl/commands.ts';
 import { firstCalls } from './first-calls.ts';
 import { getStartCachePath, type KeptStart, readFileStamp, startKey } from './last-start.ts';
 import type { KeptNodes } from './remembered.ts';
@@ -16,16 +16,21 @@ export interface NotedStart {
 }
 
 /** The entry lets the next start work before it reads its configuration. It is null with a jump host or Omni. */
-export function describeStart(at: Places, flags: Flags, settings: Settings, transport: Transport): NotedStart | null {
+export function describeStart(
+  at: HostEnvironment,
+  flags: SettingsFlags,
+  settings: Settings,
+  transport: Transport,
+): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
   if (!talosconfig || context === null || transport.link !== null || talosconfig.isOmni) return null;
   const [call] = firstCalls(settings);
   const files = [
     talosconfig.path,
     configFile,
-    userConfigPath(at),
+    getUserConfigPath(at),
     path.join(at.workingDirectory, 'config.json'),
-    trustListPath(at, trustedFolders),
+    getTrustListPath(at, trustedFoldersFile),
   ];
   const key = startKey(at, flags);
   const kept = {
@@ -35,7 +40,7 @@ export function describeStart(at: Places, flags: Flags, settings: Settings, tran
     context,
     nodes: startNodes(settings).nodes,
     file: transport.file,
-    args: buildArguments(call.command, call, transport.identity),
+    args: buildTalosctlArguments(call.command, call, transport.identity),
   } as const;
   return { file: getStartCachePath(at, key), kept };
 }

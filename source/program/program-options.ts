@@ -1,4 +1,4 @@
-import type { Flags } from '../config/settings.ts';
+import type { SettingsFlags } from '../config/settings.ts';
 import type { Order } from '../domain/preflight/plan.ts';
 
 /** These are the names of the built-in practice clusters. */
@@ -11,7 +11,7 @@ export type Demo = DemoName | { readonly snapshot: string };
 
 /** These options are common to all commands, and hold the values as typed. */
 export interface ProgramOptions {
-  readonly flags: Flags;
+  readonly flags: SettingsFlags;
   /** New data is painted at most this many times a second. */
   readonly framesPerSecond: number;
   /** Prints one snapshot instead of opening the screen. `json` implies this. */

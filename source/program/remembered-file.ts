@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { makePrivateFolder, replaceFile } from '../config/private-file.ts';
+import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
 import type { Settings } from '../config/settings.ts';
 import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
@@ -41,7 +41,7 @@ export function readRemembered(stateFolder: string, settings: Settings): Remembe
 export async function keepForNextStart(file: string, kept: object): Promise<void> {
   try {
     await makePrivateFolder(path.dirname(file));
-    await replaceFile(file, (opened) => opened.writeFile(JSON.stringify(kept)));
+    await replaceFileAtomically(file, (opened) => opened.writeFile(JSON.stringify(kept)));
   } catch {
     // The disk may be full, or the home directory read-only.
   }

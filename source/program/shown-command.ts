@@ -1,12 +1,12 @@
-import { ownTalosconfig } from '../config/find-talosconfig.ts';
-import { kubectlContext } from '../config/kubectl-context.ts';
-import { expandPath, type Places, variable } from '../config/paths.ts';
-import type { Flags, Settings } from '../config/settings.ts';
+import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
+import { chooseKubectlContext } from '../config/kubectl-context.ts';
+import { expandPath, getEnvVariable, type HostEnvironment } from '../config/paths.ts';
+import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { setCommandLines } from '../domain/command-line.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { ownProgram } from '../domain/preflight/planned-commands.ts';
 import { quoteForShell } from '../domain/shell-quote.ts';
-import { buildArguments, type Identity } from '../talosctl/commands.ts';
+import { buildTalosctlArguments, type TalosctlIdentity } from '../talosctl/commands.ts';
 
 type ShellWords = readonly string[];
 type Flag = readonly [name: string, value: string | null | undefined];
@@ -31,16 +31,16 @@ const kubectlIn = (context: string, words: ShellWords): string =>
   quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
 
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
-const lastingTalosconfig = ({ talosconfig, jump }: Identity): string => jump?.sentFrom ?? talosconfig;
+const lastingTalosconfig = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
 
 /** Returns null for a talosconfig on the jump host, which only config.json can name; the flag takes local files. */
-const talosconfigHere = (identity: Identity): string | null =>
+const talosconfigHere = (identity: TalosctlIdentity): string | null =>
   identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : lastingTalosconfig(identity);
 
 const socksPort = 1080;
 
 /** Returns a line that runs talosctl from this machine, even if the cluster is behind a jump host. */
-function talosctlFromHere([program = '', ...words]: ShellWords, { jump }: Identity): string {
+function talosctlFromHere([program = '', ...words]: ShellWords, { jump }: TalosctlIdentity): string {
   const here = quoteForShell([program, ...words]);
   if (!jump) return here;
   // These subcommands read or edit the talosconfig itself.
@@ -65,7 +65,7 @@ function talosctlFromHere([program = '', ...words]: ShellWords, { jump }: Identi
 /** The first word is the program. */
 export function getPlannedCommandWords(
   { program, command, endpoint, node }: PlannedCommand,
-  identity: Identity,
+  identity: TalosctlIdentity,
 ): readonly string[] {
   const { context } = identity;
   if (program === ownProgram) {
@@ -76,26 +76,26 @@ export function getPlannedCommandWords(
     return [program, ...withFlags(named, ownFlags)];
   }
   const lasting = { talosconfig: lastingTalosconfig(identity), context };
-  return [program, ...buildArguments(command, { endpoint, nodes: [node] }, lasting)];
+  return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, lasting)];
 }
 
 /** Returns a shell command line that still works after this program has exited. */
-export function shownCommand(command: PlannedCommand, identity: Identity): string {
+export function shownCommand(command: PlannedCommand, identity: TalosctlIdentity): string {
   const words = getPlannedCommandWords(command, identity);
   return command.program === ownProgram ? quoteForShell(words) : talosctlFromHere(words, identity);
 }
 
 /** Returns the file that talosctl uses when no flag is given. */
-function usualTalosconfig(places: Places): string {
-  const named = variable(places, 'TALOSCONFIG');
-  return named ? expandPath(named, places.workingDirectory, places.homeDirectory) : ownTalosconfig(places);
+function usualTalosconfig(places: HostEnvironment): string {
+  const named = getEnvVariable(places, 'TALOSCONFIG');
+  return named ? expandPath(named, places.workingDirectory, places.homeDirectory) : getDefaultTalosconfigPath(places);
 }
 
 interface NamedCluster {
   readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
-  readonly identity: Identity;
-  readonly flags: Flags;
-  readonly places: Places;
+  readonly identity: TalosctlIdentity;
+  readonly flags: SettingsFlags;
+  readonly places: HostEnvironment;
 }
 
 const ownFiles = ({ flags, settings }: NamedCluster): readonly Flag[] => [
@@ -142,7 +142,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
   setCommandLines({
     talosTui,
     kubectl(words) {
-      ofKubectl ??= kubectlContext(contextName, addresses, places);
+      ofKubectl ??= chooseKubectlContext(contextName, addresses, places);
       return kubectlIn(ofKubectl, words);
     },
     talosctl: (words) => talosctlFromHere([settings.talosctlPath, ...withFlags(words, ofTalosctl)], identity),

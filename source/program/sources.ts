@@ -7,7 +7,7 @@ import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
 import { createManifestsSource } from '../state/upgrade-k8s/manifests-source.ts';
-import { runProgram } from '../talosctl/child.ts';
+import { runLocalProgram } from '../talosctl/child.ts';
 import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sources.ts';
 import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
@@ -152,11 +152,11 @@ export function openPageSources(
   onContext: (context: string) => void,
 ): PageSources {
   const { reader, source: drift } = openDrift(engine, opened.folder);
-  reader.keepUp();
+  reader.keepUpdated();
   const stop = compareAfterApply(opened.upgrade.run, reader.again);
   engine.beforeStop(async () => stop());
   const timeline = openTimeline(engine, setup);
-  timeline.keepUp();
+  timeline.keepUpdated();
   const doctor = openDoctor(engine, setup, timeline);
   return {
     actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
@@ -188,6 +188,6 @@ export function openPageSources(
       if (end === 'updated') reader.again();
       return end;
     }, Date.now),
-    editConfiguration: createConfigurationEditor({ engine, setup, run: runProgram, now: Date.now }),
+    editConfiguration: createConfigurationEditor({ engine, setup, run: runLocalProgram, now: Date.now }),
   };
 }

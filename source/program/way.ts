@@ -2,27 +2,27 @@ import type { Settings } from '../config/settings.ts';
 import { toCanonicalHost } from '../domain/address.ts';
 import type { NodeSource } from '../domain/node.ts';
 import type { SshLink } from '../jump/link.ts';
-import type { Dial } from '../kubernetes/api.ts';
+import type { Dialer } from '../kubernetes/api.ts';
 import type { StepCommand } from '../run-step/step-state.ts';
-import { buildArguments, type Identity, type Program } from '../talosctl/commands.ts';
-import { asSent } from '../talosctl/early-child.ts';
-import { omniRunner, withoutBrowser } from '../talosctl/omni-runner.ts';
-import { fileArgument } from '../talosctl/private-file.ts';
+import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from '../talosctl/commands.ts';
+import { rawOutputEnvironment } from '../talosctl/early-child.ts';
+import { createOmniRunner, noBrowserEnvironment } from '../talosctl/omni-runner.ts';
+import { privateFileArgument } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
-import type { Runner, Target } from '../talosctl/runner.ts';
+import type { CallTarget, TalosctlRunner } from '../talosctl/runner.ts';
 
 /** Defines how the cluster is reached: by talosctl on this machine, on a jump host, or through one. */
 export interface Transport {
   /** This is the program that is started on this machine. It may not be installed. */
   readonly file: string;
   /** @throws Error if there is no talosconfig, so check that first; `open` and `step` throw it too */
-  readonly identity: Identity;
+  readonly identity: TalosctlIdentity;
   /** Creates a runner for the talosctl at `path`, which is a path on the machine where talosctl runs. */
-  open(path: string): Runner;
+  open(path: string): TalosctlRunner;
   /** Returns the command for a step's supervisor to start. @throws AppError for a forbidden command */
-  step(path: string, command: readonly string[], target: Target): StepCommand;
+  step(path: string, command: readonly string[], target: CallTarget): StepCommand;
   /** Connects to the Kubernetes API. If this is null, the connection is direct. */
-  readonly dial: Dial | null;
+  readonly dial: Dialer | null;
   /** This is the connection to the jump host, or null if there is none. */
   readonly link: SshLink | null;
   /** A practice cluster's names and addresses mean nothing in the real network. */
@@ -30,25 +30,25 @@ export interface Transport {
 }
 
 /** @throws Error if there is no talosconfig, so check that first */
-export function getTalosIdentity({ talosconfig, context }: Settings): Identity {
+export function getTalosIdentity({ talosconfig, context }: Settings): TalosctlIdentity {
   if (!talosconfig || context === null) throw new Error('no talosconfig');
   return { talosconfig: talosconfig.path, context };
 }
 
-export const getTalosctlEnvironment = ({ talosconfig }: Settings): Program['environment'] =>
-  talosconfig?.isOmni ? withoutBrowser : {};
+export const getTalosctlEnvironment = ({ talosconfig }: Settings): TalosctlExecutable['environment'] =>
+  talosconfig?.isOmni ? noBrowserEnvironment : {};
 
 /** With an Omni context, all calls wait for a single sign-in. */
 export const throughOmni = ({ talosconfig }: Settings, transport: Transport): Transport =>
-  talosconfig?.isOmni ? { ...transport, open: (path) => omniRunner(transport.open(path)) } : transport;
+  talosconfig?.isOmni ? { ...transport, open: (path) => createOmniRunner(transport.open(path)) } : transport;
 
 /** Sets `hasInput` if the step reads an unnamed file. */
 export const getStepInputOption = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
-  command.includes(fileArgument) ? { hasInput: true } : {};
+  command.includes(privateFileArgument) ? { hasInput: true } : {};
 
 /** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
-export function createLocalTransport(settings: Settings, program: Program): Transport {
-  const programAt = (path: string): Program => {
+export function createLocalTransport(settings: Settings, program: TalosctlExecutable): Transport {
+  const programAt = (path: string): TalosctlExecutable => {
     const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
     return { ...own, environment: { ...getTalosctlEnvironment(settings), ...own.environment } };
   };
@@ -60,11 +60,11 @@ export function createLocalTransport(settings: Settings, program: Program): Tran
     open: (path) => createProcessRunner(programAt(path), getTalosIdentity(settings)),
     step(path, command, target) {
       const { file, leadingArguments, environment } = programAt(path);
-      const args = buildArguments(command, target, getTalosIdentity(settings));
+      const args = buildTalosctlArguments(command, target, getTalosIdentity(settings));
       return {
         file,
         arguments: [...leadingArguments, ...args],
-        environment: { ...asSent, ...environment },
+        environment: { ...rawOutputEnvironment, ...environment },
         ...getStepInputOption(command),
       };
     },
@@ -74,7 +74,7 @@ export function createLocalTransport(settings: Settings, program: Program): Tran
 }
 
 /** Adds the transport's `dial` function to the limits of a Kubernetes API request. */
-export function dialled<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dial } {
+export function dialled<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dialer } {
   return dial === null ? limits : { ...limits, dial };
 }
 

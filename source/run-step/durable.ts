@@ -15,7 +15,7 @@ import path from 'node:path';
 /** Writes small private files (0600), mostly JSON, that are complete or absent even after a power cut. */
 
 /** This much disk space is reserved for a file before its content is known. */
-const reservedBytes = 1024;
+const reservedFileBytes = 1024;
 
 /** Makes new and renamed entries in the folder survive a power cut. @throws any file system error */
 export function syncFolder(folder: string): void {
@@ -33,7 +33,7 @@ export function makePrivateFolderSync(folder: string): void {
 }
 
 /** A broken symbolic link counts as existing. @throws any file system error */
-export function isThereSync(file: string): boolean {
+export function pathExistsSync(file: string): boolean {
   return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 }
 
@@ -51,12 +51,12 @@ export function writeAll(descriptor: number, content: Uint8Array, position: numb
  * called once, that writes the value and moves the file into place.
  * @throws any file system error
  */
-export function reserveJson(file: string): (value: unknown) => void {
+export function reserveJsonFile(file: string): (value: unknown) => void {
   const temporary = `${file}.new`;
   // A second writer of the same file fails here.
   const descriptor = openSync(temporary, 'wx', 0o600);
   try {
-    writeAll(descriptor, Buffer.alloc(reservedBytes, ' '), 0);
+    writeAll(descriptor, Buffer.alloc(reservedFileBytes, ' '), 0);
     fsyncSync(descriptor);
   } catch (error) {
     closeSync(descriptor);
@@ -77,12 +77,12 @@ export function reserveJson(file: string): (value: unknown) => void {
 }
 
 /** @throws any file system error */
-export function writeJson(file: string, value: unknown): void {
-  reserveJson(file)(value);
+export function writeJsonAtomically(file: string, value: unknown): void {
+  reserveJsonFile(file)(value);
 }
 
 /** Replaces the file with text of any length. @throws any file system error */
-export function writeText(file: string, text: string): void {
+export function writeTextAtomically(file: string, text: string): void {
   const temporary = `${file}.new`;
   // The path may hold a leftover of a killed process, or a link that someone planted.
   rmSync(temporary, { force: true });
@@ -101,7 +101,7 @@ export function writeText(file: string, text: string): void {
 }
 
 /** Returns the unvalidated content, or null if the file is missing or is not JSON. */
-export function readJson(file: string): unknown {
+export function tryReadJsonFile(file: string): unknown {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {

@@ -1,23 +1,23 @@
-import { readJson } from './durable.ts';
+import { tryReadJsonFile } from './durable.ts';
 import { getProcessStatus } from './process-identity.ts';
-import { findWriterPids, type StepCommand, type StepState, stateOfStep, stepFiles } from './step-state.ts';
+import { findWriterPids, getStepFiles, readStepState, type StepCommand, type StepState } from './step-state.ts';
 
 /** talosctl gets this long to exit after SIGTERM, because a hung process may never exit. */
 const killDelayMs = 5000;
 /** A killed process gets this long to disappear, and the supervisor to record its exit. */
-const waitMs = 5000;
+const exitTimeoutMs = 5000;
 /** This applies if talosctl runs on a jump host and is killed there (jump/step-scripts.ts). */
-const elsewhereMs = 12_000;
+const remoteExitTimeoutMs = 12_000;
 const pollIntervalMs = 50;
 
 /** Signals talosctl and all its children. Returns false if there is no process to signal. */
-function signal(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
-  const state = stateOfStep(folder);
+function signalStep(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
+  const state = readStepState(folder);
   if (state.kind !== 'running') return false;
   const { child } = state;
   // talosctl leads its own process group. This is checked just before signalling, as PIDs are reused.
-  const isThere = child !== null && getProcessStatus(child) === 'alive';
-  const pids = isThere ? [-child.pid] : findWriterPids(stepFiles(folder).stdout);
+  const isAlive = child !== null && getProcessStatus(child) === 'alive';
+  const pids = isAlive ? [-child.pid] : findWriterPids(getStepFiles(folder).stdout);
   for (const pid of pids) {
     try {
       process.kill(pid, name);
@@ -28,13 +28,13 @@ function signal(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
   return pids.length > 0;
 }
 
-function awaitEnd(folder: string, milliseconds: number): Promise<StepState> {
+function waitForStepEnd(folder: string, timeoutMs: number): Promise<StepState> {
   const { promise, resolve } = Promise.withResolvers<StepState>();
-  let rest = Math.ceil(milliseconds / pollIntervalMs);
+  let pollsLeft = Math.ceil(timeoutMs / pollIntervalMs);
   const timer = setInterval(() => {
-    const state = stateOfStep(folder);
-    rest -= 1;
-    if (state.kind === 'running' && rest > 0) return;
+    const state = readStepState(folder);
+    pollsLeft -= 1;
+    if (state.kind === 'running' && pollsLeft > 0) return;
     clearInterval(timer);
     resolve(state);
   }, pollIntervalMs);
@@ -46,10 +46,10 @@ function awaitEnd(folder: string, milliseconds: number): Promise<StepState> {
  * consequences: the node may continue on its own, stay installed but not rebooted, or stay cordoned.
  * @returns the resulting state, which is still `running` if the process is out of reach, e.g. on another machine
  */
-export async function endStep(folder: string): Promise<StepState> {
-  if (!signal(folder, 'SIGTERM')) return stateOfStep(folder);
-  const { isElsewhere = false } = (readJson(stepFiles(folder).begun) as StepCommand | null) ?? {};
-  const state = await awaitEnd(folder, isElsewhere ? elsewhereMs : killDelayMs);
-  if (isElsewhere || state.kind !== 'running' || !signal(folder, 'SIGKILL')) return state;
-  return awaitEnd(folder, waitMs);
+export async function terminateStep(folder: string): Promise<StepState> {
+  if (!signalStep(folder, 'SIGTERM')) return readStepState(folder);
+  const { isElsewhere: isRemote = false } = (tryReadJsonFile(getStepFiles(folder).begun) as StepCommand | null) ?? {};
+  const state = await waitForStepEnd(folder, isRemote ? remoteExitTimeoutMs : killDelayMs);
+  if (isRemote || state.kind !== 'running' || !signalStep(folder, 'SIGKILL')) return state;
+  return waitForStepEnd(folder, exitTimeoutMs);
 }

@@ -1,28 +1,28 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { type StepState, stateOfStep, stepFiles } from './step-state.ts';
+import { getStepFiles, readStepState, type StepState } from './step-state.ts';
 
-const readMs = 100;
+const pollIntervalMs = 100;
 /** The process is checked less often than its output, because without /proc each check starts `ps`. */
 const pollsPerProcessCheck = 10;
 const maxChunkBytes = 256 * 1024;
 
-export type StepOutput = 'stdout' | 'stderr';
+export type OutputStreamName = 'stdout' | 'stderr';
 
 export interface StepListener {
   /** Receives the next chunk of untrusted output. A chunk never splits a character. */
-  readonly onOutput: (output: StepOutput, text: string) => void;
+  readonly onOutput: (output: OutputStreamName, text: string) => void;
   /** This is called once, after the last chunk, with `ended` or `not started`. */
   readonly onExit: (state: StepState) => void;
 }
 
-interface Reader {
+interface ChunkReader {
   /** Returns the next chunk, or an empty string if there is nothing new. */
   readonly next: () => string;
   readonly close: () => void;
 }
 
-function openReader(file: string): Reader {
+function openChunkReader(file: string): ChunkReader {
   const decoder = new StringDecoder('utf8');
   const bytes = Buffer.alloc(maxChunkBytes);
   let descriptor: number | null = null;
@@ -51,38 +51,38 @@ function openReader(file: string): Reader {
  * can read the same output. Returns a function that stops following.
  */
 export function followStep(folder: string, { onOutput, onExit }: StepListener): () => void {
-  const files = stepFiles(folder);
+  const files = getStepFiles(folder);
   const readers = [
-    ['stdout', openReader(files.stdout)],
-    ['stderr', openReader(files.stderr)],
+    ['stdout', openChunkReader(files.stdout)],
+    ['stderr', openChunkReader(files.stderr)],
   ] as const;
-  let times = 0;
+  let pollCount = 0;
   /** Returns whether there was any new output. */
-  const readOn = (): boolean => {
-    let isSome = false;
+  const readNewOutput = (): boolean => {
+    let hasOutput = false;
     for (const [output, reader] of readers) {
       const text = reader.next();
-      isSome ||= text !== '';
+      hasOutput ||= text !== '';
       if (text !== '') onOutput(output, text);
     }
-    return isSome;
+    return hasOutput;
   };
   const stop = (): void => {
     clearInterval(timer);
     for (const [, reader] of readers) reader.close();
   };
   const poll = (): void => {
-    const isQuiet = !readOn();
-    times += 1;
-    const isTime = times % pollsPerProcessCheck === 1 || existsSync(files.exit);
-    if (!isQuiet || !isTime) return;
-    const state = stateOfStep(folder);
+    const isQuiet = !readNewOutput();
+    pollCount += 1;
+    const isCheckDue = pollCount % pollsPerProcessCheck === 1 || existsSync(files.exit);
+    if (!isQuiet || !isCheckDue) return;
+    const state = readStepState(folder);
     if (state.kind !== 'ended' && state.kind !== 'not started') return;
     // More output may have arrived between the last read and the exit.
-    while (readOn());
+    while (readNewOutput());
     stop();
     onExit(state);
   };
-  const timer = setInterval(poll, readMs);
+  const timer = setInterval(poll, pollIntervalMs);
   return stop;
 }

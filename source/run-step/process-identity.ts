@@ -13,13 +13,13 @@ export interface ProcessIdentity {
 }
 
 /** `elsewhere` means that the process is on another machine and cannot be checked. */
-export type Presence = 'alive' | 'gone' | 'elsewhere';
+export type ProcessStatus = 'alive' | 'gone' | 'elsewhere';
 
 /** A zombie has exited but has not been reaped by its parent, which in a container may never happen. */
-const isEnded = (state: string): boolean => /^[ZXx]/.test(state);
+const isZombie = (state: string): boolean => /^[ZXx]/.test(state);
 
 /** Returns null if there is no /proc, and `gone` if there is no such process. */
-function startFromProc(pid: number): string | 'gone' | null {
+function readStartTimeFromProc(pid: number): string | 'gone' | null {
   let boot: string;
   try {
     boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -30,16 +30,16 @@ function startFromProc(pid: number): string | 'gone' | null {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The program name is in parentheses and may itself contain spaces and parentheses. The state follows it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return isEnded(fields[0] ?? 'X') ? 'gone' : `${boot}:${fields[19]}`;
+    return isZombie(fields[0] ?? 'X') ? 'gone' : `${boot}:${fields[19]}`;
   } catch {
     return 'gone';
   }
 }
 
 /** Parses the output of `ps -o stat= -o lstart=`. */
-export function readPs(output: string): string | 'gone' {
+export function parsePsStartTime(output: string): string | 'gone' {
   const [state, ...start] = output.trim().split(/\s+/);
-  return !state || isEnded(state) || start.length === 0 ? 'gone' : start.join(' ');
+  return !state || isZombie(state) || start.length === 0 ? 'gone' : start.join(' ');
 }
 
 /** This is the fallback for systems without /proc. */
@@ -47,7 +47,7 @@ export function readStartTimeFromPs(pid: number): string | 'gone' {
   try {
     // The user's language and time zone would change the output.
     const env = { LC_ALL: 'C', TZ: 'UTC' };
-    return readPs(
+    return parsePsStartTime(
       execFileSync('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', `${pid}`], {
         env,
         encoding: 'utf8',
@@ -60,7 +60,7 @@ export function readStartTimeFromPs(pid: number): string | 'gone' {
 }
 
 /** Adds a hash of systemd's machine ID, as many machines are called "localhost". The ID itself is never saved. */
-function thisMachine(): string {
+function getHostId(): string {
   try {
     const id = readFileSync('/etc/machine-id', 'utf8').trim();
     return id === '' ? hostname() : `${hostname()}/${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
@@ -69,21 +69,21 @@ function thisMachine(): string {
   }
 }
 
-const readStartTime = (pid: number): string | 'gone' => startFromProc(pid) ?? readStartTimeFromPs(pid);
+const readStartTime = (pid: number): string | 'gone' => readStartTimeFromProc(pid) ?? readStartTimeFromPs(pid);
 
 /** Returns null if the process has exited or never existed. */
 export function getProcessIdentity(pid: number): ProcessIdentity | null {
   const startedAt = readStartTime(pid);
-  return startedAt === 'gone' ? null : { pid, startedAt, host: thisMachine() };
+  return startedAt === 'gone' ? null : { pid, startedAt, host: getHostId() };
 }
 
-export function getProcessStatus(identity: ProcessIdentity): Presence {
-  if (identity.host !== thisMachine()) return 'elsewhere';
+export function getProcessStatus(identity: ProcessIdentity): ProcessStatus {
+  if (identity.host !== getHostId()) return 'elsewhere';
   return readStartTime(identity.pid) === identity.startedAt ? 'alive' : 'gone';
 }
 
 /** Validates a value read from a file. Returns null if it is not a process identity. */
-export function toIdentity(value: unknown): ProcessIdentity | null {
+export function parseProcessIdentity(value: unknown): ProcessIdentity | null {
   const { pid, startedAt, host } = (value ?? {}) as Partial<Record<keyof ProcessIdentity, unknown>>;
   if (!Number.isSafeInteger(pid) || (pid as number) <= 1) return null;
   if (typeof startedAt !== 'string' || typeof host !== 'string') return null;

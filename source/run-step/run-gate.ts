@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
 /** Describes one attempt of the gate command. */
-export type GateEnd =
+export type GateResult =
   | {
       readonly kind: 'code';
       /** 0 lets the run continue. A signal is reported in `signal`, never as 128 + n. */
@@ -24,7 +24,7 @@ export interface GateOptions {
 }
 
 /** Only this many characters at the end of the output are retained. */
-const kept = 4096;
+const maxOutputLength = 4096;
 /** The command gets time to exit after SIGTERM, then time to close pipes that another process may hold. */
 const killDelayMs = 2000;
 const closeDelayMs = 500;
@@ -37,18 +37,18 @@ function signalGroup({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): void
   }
 }
 
-function keepEnd(...streams: readonly Readable[]): () => string {
+function captureOutputTail(...streams: readonly Readable[]): () => string {
   let text = '';
   for (const stream of streams) {
     stream.setEncoding('utf8').on('data', (chunk: string) => {
-      text = (text + chunk).slice(-kept);
+      text = (text + chunk).slice(-maxOutputLength);
     });
   }
   return () => text;
 }
 
 /** Resolves once the child has exited and its output was read, or its pipes have stayed open too long. */
-function whenEnded(child: ChildProcess): Promise<{ code: number | null; signal: string | null }> {
+function waitForExit(child: ChildProcess): Promise<{ code: number | null; signal: string | null }> {
   return new Promise((resolve) => {
     child.once('close', (code, signal) => resolve({ code, signal }));
     child.once('exit', (code, signal) => {
@@ -62,7 +62,7 @@ function whenEnded(child: ChildProcess): Promise<{ code: number | null; signal: 
 }
 
 /** `end` stops the child and all its descendants, and records the first reason given. */
-function createEnding(child: ChildProcess): {
+function createTerminator(child: ChildProcess): {
   readonly end: (stopReason: 'too long' | 'aborted') => void;
   readonly reason: () => 'too long' | 'aborted' | null;
 } {
@@ -87,32 +87,32 @@ function createEnding(child: ChildProcess): {
  * whole, and also when talos-tui exits.
  * @param command - the program and its arguments
  */
-export async function runGate(command: readonly string[], options: GateOptions): Promise<GateEnd> {
+export async function runGateCommand(command: readonly string[], options: GateOptions): Promise<GateResult> {
   const { environment, signal, timeoutMs } = options;
   const [file = '', ...rest] = command;
   if (signal.aborted) return { kind: 'aborted' };
-  const child = await start(file, rest, environment);
+  const child = await spawnGate(file, rest, environment);
   if ('reason' in child) return { kind: 'not started', reason: child.reason };
-  const lastOutput = keepEnd(child.stdout, child.stderr);
-  const ending = createEnding(child);
-  const abort = (): void => ending.end('aborted');
-  const endWithUs = (): void => signalGroup(child, 'SIGKILL');
-  const timer = setTimeout(() => ending.end('too long'), timeoutMs);
+  const lastOutput = captureOutputTail(child.stdout, child.stderr);
+  const terminator = createTerminator(child);
+  const abort = (): void => terminator.end('aborted');
+  const killOnExit = (): void => signalGroup(child, 'SIGKILL');
+  const timer = setTimeout(() => terminator.end('too long'), timeoutMs);
   signal.addEventListener('abort', abort, { once: true });
-  process.on('exit', endWithUs);
+  process.on('exit', killOnExit);
   if (signal.aborted) abort();
-  const end = await whenEnded(child);
+  const end = await waitForExit(child);
   clearTimeout(timer);
   signal.removeEventListener('abort', abort);
-  process.off('exit', endWithUs);
-  const stopReason = ending.reason();
+  process.off('exit', killOnExit);
+  const stopReason = terminator.reason();
   if (stopReason === 'aborted') return { kind: 'aborted' };
   if (stopReason === 'too long') return { kind: 'too long', lastOutput: lastOutput() };
   return { kind: 'code', ...end, lastOutput: lastOutput() };
 }
 
 /** Resolves to the child once it has a PID, or to the reason that it could not start. */
-function start(file: string, rest: readonly string[], environment: GateOptions['environment']) {
+function spawnGate(file: string, rest: readonly string[], environment: GateOptions['environment']) {
   try {
     const child = spawn(file, rest, {
       detached: true,

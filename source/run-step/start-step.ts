@@ -2,25 +2,25 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { makePrivateFolderSync, moveFile, syncFolder, writeJson } from './durable.ts';
-import { type StepCommand, type StepFiles, type StepState, stateOfStep, stepFiles } from './step-state.ts';
+import { makePrivateFolderSync, moveFile, syncFolder, writeJsonAtomically } from './durable.ts';
+import { getStepFiles, readStepState, type StepCommand, type StepFiles, type StepState } from './step-state.ts';
 
 /** The step's directory is polled until the supervisor has started. */
 const pollIntervalMs = 20;
 
 /** The supervisor is next to this bundle, or in the source of a checkout without a build. */
-function supervisorProgram(): string {
+function getSupervisorPath(): string {
   const name = import.meta.url.endsWith('.ts') ? './supervise.ts' : './supervise-step.js';
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
 /** @throws file system errors; EEXIST if the step was started before */
-function layDown(folder: string, command: StepCommand): StepFiles {
+function createStepFolder(folder: string, command: StepCommand): StepFiles {
   makePrivateFolderSync(path.dirname(folder));
   // Not `recursive`: each directory stands for exactly one start.
   mkdirSync(folder, { mode: 0o700 });
-  const files = stepFiles(folder);
-  writeJson(files.step, command);
+  const files = getStepFiles(folder);
+  writeJsonAtomically(files.step, command);
   syncFolder(path.dirname(folder));
   return files;
 }
@@ -44,18 +44,18 @@ function startSupervisor(
   folder: string,
   files: StepFiles,
   input: number | null,
-  ended: (reason: string) => void,
+  onEnd: (reason: string) => void,
 ): void {
   const logDescriptor = openSync(files.complaints, 'ax', 0o600);
   try {
-    const supervisor = spawn(process.execPath, [supervisorProgram(), folder], {
+    const supervisor = spawn(process.execPath, [getSupervisorPath(), folder], {
       detached: true,
       stdio: ['ignore', 'ignore', logDescriptor, ...(input === null ? [] : [input])],
     });
-    supervisor.on('error', ({ message }) => ended(message));
+    supervisor.on('error', ({ message }) => onEnd(message));
     supervisor.on('exit', (code, signal) => {
-      const without = `the supervisor exited with ${signal ?? code} and could not say why; the disk may be full`;
-      ended(readSupervisorError(files) ?? without);
+      const fallbackReason = `the supervisor exited with ${signal ?? code} and could not say why; the disk may be full`;
+      onEnd(readSupervisorError(files) ?? fallbackReason);
     });
     supervisor.unref();
   } finally {
@@ -64,7 +64,7 @@ function startSupervisor(
 }
 
 /** Returns true once talosctl has a PID, has exited, or has failed to start. */
-function hasBegun(files: StepFiles): boolean {
+function hasStartResult(files: StepFiles): boolean {
   return existsSync(files.child) || existsSync(files.exit);
 }
 
@@ -76,10 +76,10 @@ function hasBegun(files: StepFiles): boolean {
  * @throws file system errors, in which case nothing was or will be started
  */
 export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
-  const files = layDown(folder, command);
+  const files = createStepFolder(folder, command);
   const { promise, resolve } = Promise.withResolvers<StepState>();
   const timer = setInterval(() => {
-    if (hasBegun(files)) settle(stateOfStep(folder));
+    if (hasStartResult(files)) settle(readStepState(folder));
   }, pollIntervalMs);
   const settle = (state: StepState): void => {
     clearInterval(timer);
@@ -87,8 +87,8 @@ export async function startStep(folder: string, command: StepCommand, input: num
   };
   try {
     startSupervisor(folder, files, input, (reason) => {
-      const isOurs = moveFile(files.step, files.withdrawn);
-      settle(isOurs ? { kind: 'not started', reason } : stateOfStep(folder));
+      const isWithdrawn = moveFile(files.step, files.withdrawn);
+      settle(isWithdrawn ? { kind: 'not started', reason } : readStepState(folder));
     });
   } catch (error) {
     clearInterval(timer);

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { StepEnd } from '../domain/run/types.ts';
-import { moveFile, readJson } from './durable.ts';
-import { getProcessStatus, type ProcessIdentity, toIdentity } from './process-identity.ts';
+import { moveFile, tryReadJsonFile } from './durable.ts';
+import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
 /** The command is an argument array and is never passed to a shell. */
 export interface StepCommand {
@@ -42,7 +42,7 @@ export interface StepFiles {
   readonly complaints: string;
 }
 
-export function stepFiles(folder: string): StepFiles {
+export function getStepFiles(folder: string): StepFiles {
   const at = (name: string): string => path.join(folder, name);
   return {
     step: at('step.json'),
@@ -69,8 +69,8 @@ export type StepState =
   | { readonly kind: 'not started'; readonly reason: string };
 
 /** Returns null if the supervisor's record is missing or invalid. */
-function readExit(files: StepFiles): StepState | null {
-  const exit = readJson(files.exit) as Partial<StepExit> | null;
+function readExitRecord(files: StepFiles): StepState | null {
+  const exit = tryReadJsonFile(files.exit) as Partial<StepExit> | null;
   if (exit?.kind === 'code' && Number.isInteger(exit.code)) {
     return { kind: 'ended', end: { kind: 'code', code: Number(exit.code) } };
   }
@@ -79,15 +79,15 @@ function readExit(files: StepFiles): StepState | null {
 }
 
 /** Returns when the supervisor recorded talosctl's exit, in ms since the epoch, or null if it has not. */
-export function endOfStep(folder: string): number | null {
-  return statSync(stepFiles(folder).exit, { throwIfNoEntry: false })?.mtimeMs ?? null;
+export function getStepEndTime(folder: string): number | null {
+  return statSync(getStepFiles(folder).exit, { throwIfNoEntry: false })?.mtimeMs ?? null;
 }
 
 /** Finds the processes whose standard output is this file. This works only on Linux. */
 export function findWriterPids(file: string): readonly number[] {
   try {
     const target = realpathSync(file);
-    const writes = (pid: string): boolean => {
+    const isWriter = (pid: string): boolean => {
       try {
         return readlinkSync(`/proc/${pid}/fd/1`) === target;
       } catch {
@@ -96,43 +96,43 @@ export function findWriterPids(file: string): readonly number[] {
       }
     };
     return readdirSync('/proc')
-      .filter((name) => /^\d+$/.test(name) && writes(name))
+      .filter((name) => /^\d+$/.test(name) && isWriter(name))
       .map(Number);
   } catch {
     return [];
   }
 }
 
-const mayRun = (identity: ProcessIdentity | null): boolean =>
+const isPossiblyAlive = (identity: ProcessIdentity | null): boolean =>
   identity !== null && getProcessStatus(identity) !== 'gone';
 
 function isRunning(files: StepFiles, child: ProcessIdentity | null): boolean {
-  if (mayRun(child) || mayRun(toIdentity(readJson(files.supervisor)))) return true;
+  if (isPossiblyAlive(child) || isPossiblyAlive(parseProcessIdentity(tryReadJsonFile(files.supervisor)))) return true;
   // The supervisor may have been killed before recording the PID, or talosctl may have outlived its wrapper.
   return findWriterPids(files.stdout).length > 0;
 }
 
 /** This changes nothing. A process on another machine counts as running, because it cannot be checked. */
-export function stateOfStep(folder: string): StepState {
-  const files = stepFiles(folder);
-  const exit = readExit(files);
+export function readStepState(folder: string): StepState {
+  const files = getStepFiles(folder);
+  const exit = readExitRecord(files);
   if (exit !== null) return exit;
   if (existsSync(files.step)) return { kind: 'waiting' };
   if (!existsSync(files.begun)) {
     return { kind: 'not started', reason: 'talos-tui exited before talosctl started' };
   }
-  const child = toIdentity(readJson(files.child));
+  const child = parseProcessIdentity(tryReadJsonFile(files.child));
   if (isRunning(files, child)) return { kind: 'running', child };
   // The step may have ended since the first check.
-  return readExit(files) ?? { kind: 'ended', end: { kind: 'unknown' } };
+  return readExitRecord(files) ?? { kind: 'ended', end: { kind: 'unknown' } };
 }
 
 /**
  * Ensures that an earlier process's unstarted step never starts, and returns its state, which is never `waiting`. The
  * caller must hold the cluster's lock. @throws any file system error
  */
-export function settleStep(folder: string): StepState {
-  const files = stepFiles(folder);
+export function withdrawPendingStep(folder: string): StepState {
+  const files = getStepFiles(folder);
   moveFile(files.step, files.withdrawn);
-  return stateOfStep(folder);
+  return readStepState(folder);
 }

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { moveFile, readJson, reserveJson, writeJson } from './durable.ts';
+import { moveFile, reserveJsonFile, tryReadJsonFile, writeJsonAtomically } from './durable.ts';
 import { getProcessIdentity } from './process-identity.ts';
-import { type StepCommand, type StepExit, stepFiles } from './step-state.ts';
+import { getStepFiles, type StepCommand, type StepExit } from './step-state.ts';
 
 /**
  * The supervisor is a separate program. `supervise FOLDER` starts the folder's talosctl and waits for it, even after
@@ -14,7 +14,7 @@ import { type StepCommand, type StepExit, stepFiles } from './step-state.ts';
 /** The step's input is open on this descriptor here, and talosctl expects it on the same one. */
 const inputDescriptor = 3;
 
-type Write = (value: unknown) => void;
+type JsonWriter = (value: unknown) => void;
 
 /** Signals meant for the terminal or talos-tui must not stop the supervisor. */
 function ignoreSignals(): void {
@@ -24,7 +24,7 @@ function ignoreSignals(): void {
 }
 
 /** Standard error is a file in the step's folder. If it cannot be written either, talosctl still continues. */
-function complain(error: unknown): void {
+function logError(error: unknown): void {
   try {
     // This bypasses process.stderr, where a failed write would end the process.
     writeSync(2, `${error instanceof Error ? error.message : String(error)}\n`);
@@ -33,11 +33,11 @@ function complain(error: unknown): void {
   }
 }
 
-function attempt(write: () => void): void {
+function tryWrite(write: () => void): void {
   try {
     write();
   } catch (error) {
-    complain(error);
+    logError(error);
   }
 }
 
@@ -46,7 +46,7 @@ function toStepExit(code: number | null, signal: NodeJS.Signals | null): StepExi
   return { kind: 'code', code: code ?? 128 + (signal === null ? 0 : constants.signals[signal]) };
 }
 
-function start(command: StepCommand, stdout: number, stderr: number): ChildProcess {
+function spawnTalosctl(command: StepCommand, stdout: number, stderr: number): ChildProcess {
   return spawn(command.file, command.arguments, {
     // talosctl gets its own session, so that signals to the supervisor's group do not reach it.
     detached: true,
@@ -57,18 +57,22 @@ function start(command: StepCommand, stdout: number, stderr: number): ChildProce
 }
 
 /** From here on talosctl may be running, whatever happens to the supervisor. */
-function run(command: StepCommand, outputs: readonly [number, number], write: { child: Write; exit: Write }) {
-  const end = (exit: StepExit): void => attempt(() => write.exit(exit));
+function runAndRecordExit(
+  command: StepCommand,
+  outputs: readonly [number, number],
+  write: { child: JsonWriter; exit: JsonWriter },
+) {
+  const end = (exit: StepExit): void => tryWrite(() => write.exit(exit));
   let child: ChildProcess;
   try {
-    child = start(command, ...outputs);
+    child = spawnTalosctl(command, ...outputs);
   } catch (error) {
     end({ kind: 'not started', reason: (error as Error).message });
     return;
   }
   // This is recorded at once, because talosctl would be hard to find if the supervisor were killed.
   const identity = child.pid === undefined ? null : getProcessIdentity(child.pid);
-  if (identity !== null) attempt(() => write.child(identity));
+  if (identity !== null) tryWrite(() => write.child(identity));
   child.on('error', (error) => {
     if (child.pid === undefined) end({ kind: 'not started', reason: error.message });
   });
@@ -77,20 +81,20 @@ function run(command: StepCommand, outputs: readonly [number, number], write: { 
 }
 
 function supervise(folder: string): void {
-  const files = stepFiles(folder);
-  const command = readJson(files.step) as StepCommand | null;
+  const files = getStepFiles(folder);
+  const command = tryReadJsonFile(files.step) as StepCommand | null;
   if (command === null || existsSync(files.begun)) throw new Error(`${folder} has no step to begin`);
   // Space is reserved before the start, because the disk may be full when talosctl ends.
-  const write = { child: reserveJson(files.child), exit: reserveJson(files.exit) };
+  const write = { child: reserveJsonFile(files.child), exit: reserveJsonFile(files.exit) };
   const outputs = [openSync(files.stdout, 'ax', 0o600), openSync(files.stderr, 'ax', 0o600)] as const;
-  writeJson(files.supervisor, getProcessIdentity(process.pid));
-  if (moveFile(files.step, files.begun)) run(command, outputs, write);
+  writeJsonAtomically(files.supervisor, getProcessIdentity(process.pid));
+  if (moveFile(files.step, files.begun)) runAndRecordExit(command, outputs, write);
 }
 
 ignoreSignals();
 try {
   supervise(process.argv[2] ?? '');
 } catch (error) {
-  complain(error);
+  logError(error);
   process.exitCode = 1;
 }

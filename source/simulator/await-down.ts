@@ -47,7 +47,7 @@ interface ShutdownSequence {
   /** With `hangs`, the last group of lines is never reached. A list holds the final lines of a failure. */
   readonly ending: 'down' | 'hangs' | readonly string[];
   /** This is null if talosctl does not wait for the machine to come back. */
-  readonly backEvery: number | null;
+  readonly returnPollIntervalMs: number | null;
 }
 
 /** Follows a shutdown or reset as talosctl does. Returns false on failure, timeout or a signal. */
@@ -69,7 +69,7 @@ export async function awaitDown(call: Call, target: string, sequence: ShutdownSe
     if (!(await passTime(call, 1000))) return ended() !== 'ended';
   }
   print([lastPhase, 'events check condition met']);
-  return sequence.backEvery === null || isBack(call, target, sequence.backEvery, track);
+  return sequence.returnPollIntervalMs === null || isBack(call, target, sequence.returnPollIntervalMs, track);
 }
 
 /** talosctl first probes for maintenance mode without a certificate, and otherwise checks for a new boot. */

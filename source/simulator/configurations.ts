@@ -18,7 +18,7 @@ interface Trial {
 const fromStart: NodeConfigurationState = { at: 0, active: null, disk: null };
 
 interface ConfigurationHistory {
-  readonly standings: readonly [NodeConfigurationState, ...NodeConfigurationState[]];
+  readonly configHistory: readonly [NodeConfigurationState, ...NodeConfigurationState[]];
   /** This is the trial that is waiting to be reverted, if any. */
   readonly trial: Trial | null;
 }
@@ -30,18 +30,18 @@ export function listConfigurationStates(
   address: string,
   actions: readonly Action[],
   boots: readonly number[],
-): ConfigurationHistory['standings'] {
+): ConfigurationHistory['configHistory'] {
   const own = actions.filter((action) => action.node === address);
   if (!own.some(isOfConfiguration)) return [fromStart];
   const events: readonly Event[] = [
     ...own.filter((action) => isOfConfiguration(action) || 'configured' in action),
     ...boots.map((at) => ({ at, boots: true }) as const),
   ];
-  const begin: ConfigurationHistory = { standings: [fromStart], trial: null };
+  const begin: ConfigurationHistory = { configHistory: [fromStart], trial: null };
   const history = events
     .toSorted((a, b) => a.at - b.at)
     .reduce((before, event) => after(reverted(before, event.at), event), begin);
-  return reverted(history, Number.POSITIVE_INFINITY).standings;
+  return reverted(history, Number.POSITIVE_INFINITY).configHistory;
 }
 
 const isOfConfiguration = (action: Action): action is ConfigurationAction =>
@@ -54,7 +54,7 @@ function reverted(history: ConfigurationHistory, until: number): ConfigurationHi
 
 function after(history: ConfigurationHistory, event: Event): ConfigurationHistory {
   const { at } = event;
-  const { active, disk } = latest(history.standings);
+  const { active, disk } = latest(history.configHistory);
   if ('boots' in event) return changed(history, at, { active: disk });
   if ('configured' in event) return changed(history, at, { active: null, disk: null });
   if ('keepsTrial' in event) return { ...history, trial: null };
@@ -65,14 +65,14 @@ function after(history: ConfigurationHistory, event: Event): ConfigurationHistor
 }
 
 function changed(
-  { standings }: ConfigurationHistory,
+  { configHistory: standings }: ConfigurationHistory,
   at: number,
   changes: Partial<NodeConfigurationState>,
 ): ConfigurationHistory {
-  return { standings: [...standings, { ...latest(standings), ...changes, at }], trial: null };
+  return { configHistory: [...standings, { ...latest(standings), ...changes, at }], trial: null };
 }
 
-const latest = (standings: ConfigurationHistory['standings']): NodeConfigurationState =>
+const latest = (standings: ConfigurationHistory['configHistory']): NodeConfigurationState =>
   standings.at(-1) ?? standings[0];
 
 export function configuredWith(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {

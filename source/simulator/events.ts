@@ -173,7 +173,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
     const gone = [...crashes.map((event) => ofService('kubelet', event)), machineStatus('RUNNING', unmet, from)];
     if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return gone;
     // A command restarted the kubelet, and produces its own events.
-    if (state.serviceCourses.some(({ service, at }) => service === 'kubelet' && at === to)) return gone;
+    if (state.serviceTransitions.some(({ service, at }) => service === 'kubelet' && at === to)) return gone;
     const back = recoveryEvents(to).map((event) => ofService('kubelet', event));
     return [...gone, ...back, machineStatus('RUNNING', [], to)];
   });
@@ -187,7 +187,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
   // Restart events are dropped if they fall within a failure, a boot or a reboot.
   const worse = [...failed, ...booting, ...stretches(world.history, 'rebooting', address)];
   const completed = restarted.filter(({ at }) => !worse.some(({ from, to }) => at >= from && at < to));
-  const commanded = state.serviceCourses.flatMap(commandedOnce);
+  const commanded = state.serviceTransitions.flatMap(commandedOnce);
   const ofQuorum = quorumEvents(state).flatMap((event) => [
     ofService('etcd', event),
     machineStatus('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),

@@ -25,7 +25,7 @@ function isReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeSt
 }
 
 function readyCondition(state: NodeState): object {
-  const changedAt = Math.max(state.nodeStatusChange.at, ...state.goneOrBack);
+  const changedAt = Math.max(state.nodeStatusChange.at, ...state.reachabilityChanges);
   const lastTransitionTime = new Date(changedAt).toISOString();
   return { type: 'Ready', status: isReady(state) ? 'True' : 'False', lastTransitionTime };
 }

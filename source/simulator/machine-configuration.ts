@@ -17,7 +17,7 @@ interface Machine
 /** Returns the configuration as Talos stores it: one text, with comments and (fake) secrets. */
 export function machineConfiguration(
   { scenario, faults }: World,
-  { declared, standings }: NodeState,
+  { declared, configHistory: standings }: NodeState,
   which: 'active' | 'disk',
 ): string {
   const text = standings.at(-1)?.[which]?.applied.text ?? declared.configuration;

@@ -92,7 +92,7 @@ interface Begun {
   /** The time until the machine goes offline, in ms. */
   readonly takes: number;
   /** The interval for checking whether the machine is back, or null if it does not reboot. */
-  readonly backEvery: number | null;
+  readonly returnPollIntervalMs: number | null;
 }
 
 /** Records all the actions that the machine performs during the reset. */
@@ -109,7 +109,7 @@ export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begu
   }
   if (failure) {
     call.record({ at, node, descent: 'reset', off: null });
-    return { at, takes, backEvery: null };
+    return { at, takes, returnPollIntervalMs: null };
   }
   // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
   const wiped = plan.leavesEtcd ? [...plan.wiped, etcdData] : plan.wiped;
@@ -118,7 +118,7 @@ export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begu
   if (!plan.reboots) {
     call.record({ at, node, descent: 'reset', off: takes });
     if (forgets) call.record({ at: at + takes, fault: 'maintenance', node });
-    return { at, takes, backEvery: null };
+    return { at, takes, returnPollIntervalMs: null };
   }
   const boot = rebootAction(call, state, null);
   const action: RebootAction = {
@@ -135,5 +135,5 @@ export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begu
   if (isOwnCordon && !forgets && boot.reboot !== 'never') {
     call.record({ at: at + action.running, clear: 'cordoned', node });
   }
-  return { at, takes, backEvery: Math.ceil((action.booting - action.away) / 4) };
+  return { at, takes, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
 }

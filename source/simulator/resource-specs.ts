@@ -24,7 +24,7 @@ export function sinceBoot(state: NodeState, id: string | number, spec: unknown):
 
 /** Returns when an activated or saved configuration last changed the selected value since boot. */
 export function findLastConfigChange(
-  { bootedAt, standings }: Pick<NodeState, 'bootedAt' | 'standings'>,
+  { bootedAt, configHistory: standings }: Pick<NodeState, 'bootedAt' | 'configHistory'>,
   valueIn: (configState: NodeConfigurationState) => unknown,
 ): Change {
   const moments = standings.flatMap((configState, at) => {
@@ -37,7 +37,7 @@ export function findLastConfigChange(
 
 /** Returns when the active configuration last changed the selected value of the node. */
 export function changeInUse(
-  state: Pick<NodeState, 'bootedAt' | 'standings' | 'declared'>,
+  state: Pick<NodeState, 'bootedAt' | 'configHistory' | 'declared'>,
   valueIn: (node: SimulatedNode) => unknown,
 ): Change {
   return findLastConfigChange(state, ({ active }) => valueIn(configuredWith(state.declared, active)));
@@ -93,7 +93,7 @@ function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
 }
 
 /** Covers services that a user started or stopped. Only the kubelet takes a while to become healthy. */
-function commandedProblems({ serviceCourses, has }: NodeState): readonly string[] {
+function commandedProblems({ serviceTransitions: serviceCourses, has }: NodeState): readonly string[] {
   if (has('image-missing')) return ['kubelet not running'];
   const last = new Map(serviceCourses.map((course) => [course.service, course]));
   return [...last.values()].flatMap(({ service, phase }) => {
@@ -112,7 +112,7 @@ export const hasNoQuorum = ({ etcdUnhealthy }: NodeState): boolean =>
 
 /** This assumes that the kubelet is working. */
 export function podsUnready(state: NodeState): readonly string[] {
-  if (state.podsStart) return ['kube-controller-manager', 'kube-scheduler'];
+  if (state.arePodsStarting) return ['kube-controller-manager', 'kube-scheduler'];
   // Without quorum, the scheduler loses its lease, exits and cannot get a new one.
   return hasNoQuorum(state) ? ['kube-scheduler'] : [];
 }

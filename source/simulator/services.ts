@@ -162,7 +162,7 @@ function reachedAtFirst(id: string, events: readonly ServiceEvent[]): number {
 }
 
 function laterEvents(state: NodeState, id: string, now: number): readonly ServiceEvent[] {
-  const courses = state.serviceCourses.filter(({ service }) => service === id);
+  const courses = state.serviceTransitions.filter(({ service }) => service === id);
   // The result is reversed to put the newest first, because the caller sorts by time only.
   const ofQuorum = id === 'etcd' ? quorumEvents(state) : [];
   const commanded = courses.flatMap(({ events }) => events);

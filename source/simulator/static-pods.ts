@@ -130,7 +130,7 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
   const status = isReady ? 'True' : 'False';
   const unready = isReady ? {} : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
   const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < restartTakes.told;
-  const before = state.standings.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
+  const before = state.configHistory.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
   const image = buildContainerSpec(
     state,
     name,

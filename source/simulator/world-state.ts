@@ -51,7 +51,7 @@ export interface NodeState {
   /** The same as `node`, but without the configurations that were applied to it. */
   readonly declared: SimulatedNode;
   /** The node's configurations so far, oldest first. */
-  readonly standings: readonly NodeConfigurationState[];
+  readonly configHistory: readonly NodeConfigurationState[];
   readonly releases: Releases;
   /** The scenario's hostname, or a malicious one while the `garbage` fault is active. */
   readonly hostname: string;
@@ -65,9 +65,9 @@ export interface NodeState {
   /** This is null if the boot has not finished, or if it happened before the simulation started. */
   readonly bootFinishedAt: number | null;
   /** Whether the machine is running while some of its static pods are still starting. */
-  readonly podsStart: boolean;
+  readonly arePodsStarting: boolean;
   /** The starts, stops and restarts of services since the boot, oldest first. */
-  readonly serviceCourses: readonly ServiceTransition[];
+  readonly serviceTransitions: readonly ServiceTransition[];
   /** The latest automatic restart of a crashed service since the boot. */
   readonly restart: ObservedRestart | null;
   /** Whether the load and memory use vary over time. */
@@ -108,7 +108,7 @@ export interface NodeState {
   readonly machineStatusChange: Change;
   readonly nodeStatusChange: Change;
   /** The times at which the machine went offline or came back, which Kubernetes notices. */
-  readonly goneOrBack: readonly number[];
+  readonly reachabilityChanges: readonly number[];
 }
 
 export interface ObservedRestart extends ServiceRestart {

@@ -122,7 +122,7 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
   return {
     node,
     declared,
-    standings,
+    configHistory: standings,
     releases,
     hostname: now('garbage') ? hostile(node.hostname) : node.hostname,
     reachability: reachabilityNow(past, address),
@@ -131,10 +131,10 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
     goingDown: goingDown(now),
     bootedAt,
     bootFinishedAt,
-    podsStart: past.now < podsAt,
+    arePodsStarting: past.now < podsAt,
     restart,
     life: scenario.life,
-    serviceCourses: courses,
+    serviceTransitions: courses,
     kubeletFailed,
     kubeletChangedAt: changes('service-failed').at(-1) ?? null,
     clockOff: now('clock-off'),
@@ -162,7 +162,7 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
       ),
     ]),
     nodeStatusChange: change(bootedAt, changes('cordoned', 'not-ready', 'booting')),
-    goneOrBack: changes(...awayWith),
+    reachabilityChanges: changes(...awayWith),
   };
 }
 

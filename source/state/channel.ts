@@ -1,8 +1,8 @@
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
-import type { Client } from '../talosctl/client.ts';
-import type { Reading, Via } from '../talosctl/reading.ts';
-import type { StreamCall, StreamEnd } from '../talosctl/runner.ts';
+import type { TalosClient } from '../talosctl/client.ts';
+import type { Reading, RequestOptions } from '../talosctl/reading.ts';
+import type { StreamCall, StreamResult } from '../talosctl/runner.ts';
 import { type Endpoints, trustMs } from './endpoints.ts';
 
 /** talosctl stops dialling after 20 s, so a call that takes longer is either connected or stuck. */
@@ -25,15 +25,15 @@ export interface Channel {
     options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly endpoint?: string },
   ): Promise<Reading<FactValues[K]>>;
   /** Runs any other read on one node. */
-  ask<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<Reading<T>>;
+  ask<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>): Promise<Reading<T>>;
   /** Runs a read on several nodes in one call, with a timeout. */
   readFromNodes<T>(
     nodes: readonly string[],
-    read: (nodes: readonly string[], via: Via) => Promise<Reading<T>>,
+    read: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Reading<T>>;
   /** Opens a stream from these nodes through the current endpoint. */
-  follow(nodes: readonly string[], stream: Stream): Promise<StreamEnd>;
+  follow(nodes: readonly string[], stream: Stream): Promise<StreamResult>;
 }
 
 /** A long-running command (`events`, `logs -f`), with its output handlers and abort signal. */
@@ -47,7 +47,7 @@ export interface ChannelEvents {
 }
 
 /** Adds failover to the client: if an endpoint fails, the read is repeated through the next one. */
-export function createChannel(client: Client, endpoints: Endpoints, events: ChannelEvents): Channel {
+export function createChannel(client: TalosClient, endpoints: Endpoints, events: ChannelEvents): Channel {
   /** `isRequired` is false for optional reads, whose failure does not mean that talosctl cannot do others. */
   function conclude<T>(reading: Reading<T>, endpoint: string, isVital = true): void {
     if (reading.endpointAnswered) {

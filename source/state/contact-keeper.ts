@@ -23,7 +23,7 @@ export interface ContactKeeper {
   /** Returns whether the node responds, but slowly. */
   isSlow(address: string): boolean;
   /** Records how long a single-node batch took, which decides whether the node counts as slow. */
-  answeredAlone(address: string, durationMs: number): void;
+  recordSoloResponse(address: string, durationMs: number): void;
   /** Retries unresponsive nodes now instead of after their delay. */
   retryUnresponsive(): void;
   /** Returns the nodes whose retries were paused while no node could be reached. */
@@ -129,7 +129,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
   }
 
   function noteDuration(address: string, durationMs: number): void {
-    if (durationMs > pace.slowQuestion()) slowNodes.add(address);
+    if (durationMs > pace.slowRequestMs()) slowNodes.add(address);
     else slowNodes.delete(address);
     pace.recordResponse(durationMs);
   }
@@ -167,10 +167,10 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
       // All nodes are added before the first is settled, so that nodes which arrive together are read together.
       for (const address of values.keys()) arrivals.settle(address);
       // The duration of an incomplete batch measures the timeout, not the response time, so it is ignored.
-      if (values.size === addresses.length) pace.noteBatch('get machineStatus', durationMs, values.size);
+      if (values.size === addresses.length) pace.recordBatch('get machineStatus', durationMs, values.size);
     },
     isSlow: (address) => slowNodes.has(address),
-    answeredAlone: noteDuration,
+    recordSoloResponse: noteDuration,
     retryUnresponsive() {
       for (const address of retries.takeWaiting()) void ask(address);
     },

@@ -1,7 +1,7 @@
 import { getBootMarker } from '../domain/node.ts';
 import { createLineSplitter } from '../talosctl/lines.ts';
-import { createEventReader, type NodeEvent } from '../talosctl/parse/events.ts';
-import type { StreamEnd } from '../talosctl/runner.ts';
+import { createEventLineParser, type NodeEvent } from '../talosctl/parse/events.ts';
+import type { StreamResult } from '../talosctl/runner.ts';
 import { type Channel, dialledMs } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
@@ -19,9 +19,9 @@ export function followEvents(
   channel: Pick<Channel, 'follow'>,
   nodes: readonly string[],
   { past, signal, onEvents }: EventStream,
-): Promise<StreamEnd> {
+): Promise<StreamResult> {
   const splitter = createLineSplitter();
-  const reader = createEventReader();
+  const reader = createEventLineParser();
   // Some versions of talosctl omit the node's name if there is only one node.
   const only = nodes.length === 1 ? nodes[0] : undefined;
   return channel.follow(nodes, {
@@ -82,7 +82,7 @@ interface Open {
 }
 
 /** `wasConnected` means that the stream received output, or lasted longer than a failing dial would. */
-export function pauseAfter(end: Pick<StreamEnd, 'stderr'>, wasConnected: boolean, previous: number): number {
+export function pauseAfter(end: Pick<StreamResult, 'stderr'>, wasConnected: boolean, previous: number): number {
   if (wasConnected) return minRetryDelayMs;
   if (refusedKinds.test(end.stderr)) return refusedPauseMs;
   return Math.min(maxRetryDelayMs, Math.max(minRetryDelayMs, previous * 2));

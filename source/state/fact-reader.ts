@@ -100,7 +100,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     const abort = new AbortController();
     const kind = `${getFactFanOutMode(fact) === 'sequential' ? 'get ' : ''}${fact}`;
     const startedAt = Date.now();
-    const slowMs = pace.slowBatch(kind, batch.length);
+    const slowMs = pace.slowBatchMs(kind, batch.length);
     const watch = setTimeout(async () => {
       if (await rollCall.doubt(batch, startedAt)) abort.abort();
     }, slowMs);
@@ -109,15 +109,15 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     clearTimeout(watch);
     const isWhole = reading.values.size === batch.length;
     const [only] = batch;
-    if (isWhole && batch.length > 1) pace.noteBatch(kind, reading.durationMs, batch.length);
-    else if (isWhole && only !== undefined) contacts.answeredAlone(only, reading.durationMs);
+    if (isWhole && batch.length > 1) pace.recordBatch(kind, reading.durationMs, batch.length);
+    else if (isWhole && only !== undefined) contacts.recordSoloResponse(only, reading.durationMs);
     const late = [...reading.errors].filter(([, error]) => isTimeLimit(error)).map(([address]) => address);
     const hung = batch.length > 1 ? late : [];
     apply(fact, reading, hung);
     noteStuck(fact, batch, late);
     // A partial result means that the link has become slow, so record how many nodes responded in time.
     if (hung.length > 0 && reading.values.size > 0) {
-      pace.noteBatch(kind, reading.durationMs, reading.values.size);
+      pace.recordBatch(kind, reading.durationMs, reading.values.size);
     }
     const dropped = abort.signal.aborted ? batch.filter((address) => !reading.values.has(address)) : [];
     return { good: reading.values.size > 0, dropped, hung };

@@ -1,7 +1,7 @@
 import { explainEndpointFailure } from '../domain/endpoint-trouble.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
-import type { Client } from '../talosctl/client.ts';
+import type { TalosClient } from '../talosctl/client.ts';
 import { type AddressFinder, createAddressFinder } from './address-finder.ts';
 import { createArrivals, createArrivedReader } from './arrivals.ts';
 import { type Channel, createChannel } from './channel.ts';
@@ -27,7 +27,7 @@ import { createTransitions } from './transitions.ts';
 import { applyList } from './updates.ts';
 
 export interface FeedOptions {
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly store: ClusterStore;
   readonly endpoints: readonly string[];
   readonly poll: PollIntervals;
@@ -44,7 +44,7 @@ export interface Feed {
   /** Reads everything once. */
   start(): void;
   /** Keeps the data up to date after `start`. */
-  keepUp(): void;
+  keepUpdated(): void;
   /** While nobody is looking, a machine that joins is found only by the poll of the members. */
   setWatched(isWatched: boolean): void;
   /** Reads everything again immediately. */
@@ -57,7 +57,7 @@ export interface Feed {
   /** Stores values that were just read elsewhere, as if the feed had read them. */
   readonly note: FactReader['note'];
   /** Stores the nodes that Kubernetes lists, or the error, and probes any new ones. */
-  noteKubernetes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
+  saveKubernetesNodes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
   /** Searches for an unresponsive node that something is waiting for, because it may have a new address. */
   readonly seek: AddressFinder['seek'];
   /** Switches to the endpoints of a replaced talosconfig, and reads everything again. */
@@ -233,7 +233,7 @@ export function createFeed(options: FeedOptions): Feed {
       probeNewNodes();
       parts.opening.begin(nodes);
     },
-    keepUp() {
+    keepUpdated() {
       schedule.start();
       events.start();
       // If the user named the nodes, no others are added, so the member list is not watched.
@@ -243,7 +243,7 @@ export function createFeed(options: FeedOptions): Feed {
     refresh,
     readNow: createReadNow({ ...parts, store: options.store }),
     note: parts.facts.note,
-    noteKubernetes(result) {
+    saveKubernetesNodes(result) {
       const { store, fixedNodes } = options;
       update(store, (state) => applyList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));
       probeNewNodes();

@@ -6,7 +6,7 @@ import type { NodeRecord } from '../domain/node.ts';
 import { addressBook, keptAddresses } from '../domain/other-addresses.ts';
 import { endpointsInstead } from '../domain/own-endpoint.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
-import type { Client } from '../talosctl/client.ts';
+import type { TalosClient } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
 import { selectMemberLists } from './address-finder.ts';
 import type { Feed } from './feed.ts';
@@ -16,7 +16,7 @@ import type { ClusterStore } from './store.ts';
 export interface FindMachineOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'note'>;
-  readonly client: Pick<Client, 'readFact' | 'readPart'>;
+  readonly client: Pick<TalosClient, 'readFact' | 'readPart'>;
 }
 
 type Problem = { readonly problem: string };

@@ -1,7 +1,7 @@
 import { isEtcdOff } from '../domain/bootstrap.ts';
 import { type NodeRecord, roleOfNode } from '../domain/node.ts';
-import type { Client } from '../talosctl/client.ts';
-import type { NodeFailure, Reading, Via } from '../talosctl/reading.ts';
+import type { TalosClient } from '../talosctl/client.ts';
+import type { NodeFailure, Reading, RequestOptions } from '../talosctl/reading.ts';
 import type { Channel } from './channel.ts';
 import { type ClusterStore, update } from './store.ts';
 import { applyList, type ListName, type ListValue } from './updates.ts';
@@ -15,7 +15,7 @@ export interface ListReader {
 export interface ListReaderOptions {
   readonly store: ClusterStore;
   readonly channel: Channel;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly fixedNodes: boolean;
 }
 
@@ -41,14 +41,14 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
   const lastSourceByList = new Map<ListName, string>();
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
-  async function readFromNode<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>) {
+  async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
     const { values, errors, endpointFailure } = await channel.ask(node, read);
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
 
   async function readWith<K extends ListName>(
     name: K,
-    read: (node: string, via: Via) => Promise<Reading<ListValue<K>>>,
+    read: (node: string, via: RequestOptions) => Promise<Reading<ListValue<K>>>,
   ): Promise<boolean> {
     const { nodes } = store.getState();
     const all = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);

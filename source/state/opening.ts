@@ -1,6 +1,6 @@
 import type { Member } from '../domain/kubernetes-nodes.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
-import type { Client } from '../talosctl/client.ts';
+import type { TalosClient } from '../talosctl/client.ts';
 import type { Channel } from './channel.ts';
 import { awakePause } from './pause.ts';
 
@@ -36,7 +36,7 @@ export interface FactReader {
 }
 
 export interface OpeningOptions {
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly channel: Channel;
   readonly note: FactReader['note'];
   readonly noteMembers: (members: readonly Member[]) => void;

@@ -6,11 +6,11 @@ export interface Pace {
   /** Records the duration of a single request. */
   recordResponse(durationMs: number): void;
   /** Records the duration of a completed batch of this kind and size. */
-  noteBatch(kind: string, durationMs: number, nodes: number): void;
+  recordBatch(kind: string, durationMs: number, nodes: number): void;
   /** Returns how long a single request may be pending before its node is marked as `waiting`. */
-  slowQuestion(): number;
+  slowRequestMs(): number;
   /** Returns how long a batch of this kind and size may take before its nodes are checked. */
-  slowBatch(kind: string, nodes: number): number;
+  slowBatchMs(kind: string, nodes: number): number;
   /** Returns how many nodes one `get` may read in sequence while someone is waiting for the result. */
   nodesPerGet(): number;
   /** Returns the batch size for background polls. It is larger, because each call needs a process. */
@@ -78,7 +78,7 @@ export function createPace(): Pace {
   };
   return {
     recordResponse: answers.note,
-    noteBatch(kind, durationMs, nodes) {
+    recordBatch(kind, durationMs, nodes) {
       if (!isGet(kind)) {
         const median = batches.get(kind) ?? createMedian();
         batches.set(kind, median);
@@ -89,8 +89,8 @@ export function createPace(): Pace {
       if (nodes > 1) gets.push({ durationMs, nodes });
       if (gets.length > remembered) gets.shift();
     },
-    slowQuestion: () => Math.max(1500, 3 * answers.value()),
-    slowBatch(kind, nodes) {
+    slowRequestMs: () => Math.max(1500, 3 * answers.value()),
+    slowBatchMs(kind, nodes) {
       const usual = isGet(kind) ? (perNode(0) ?? 0) * nodes : (batches.get(kind)?.value() ?? 0);
       return Math.max(minSlowBatchThresholdMs, 4 * answers.value(), 3 * usual);
     },

@@ -97,7 +97,7 @@ export function createProber(options: ProberOptions): Prober {
     const run = (): Promise<ProbeResult> => {
       const asking = hedged(address);
       result.resolve(asking);
-      void pause(pace.slowQuestion(), ended.signal).then(() => {
+      void pause(pace.slowRequestMs(), ended.signal).then(() => {
         if (ended.signal.aborted) return;
         onSlow(address);
         slow.resolve();

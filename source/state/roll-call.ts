@@ -17,7 +17,7 @@ interface Listening {
   /** This is called with the nodes that have just responded for the first time. */
   readonly onUp: (addresses: readonly string[]) => void;
   /** This is how long to wait for each further node. The first node gets twice as long. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 /** Nodes that respond within this time of each other are reported together. */
@@ -30,7 +30,7 @@ const heardTogetherMs = 100;
 export async function whoIsUp(
   channel: Pick<Channel, 'follow'>,
   nodes: readonly string[],
-  { onFirst, onUp, patienceMs }: Listening,
+  { onFirst, onUp, timeoutMs: patienceMs }: Listening,
 ): Promise<void> {
   const startedAt = performance.now();
   const enough = new AbortController();
@@ -145,7 +145,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
   /** Reads responding nodes in one call. If that is slow, it is aborted and each node is read separately. */
   async function requestGroup(addresses: readonly string[]): Promise<void> {
     const abort = new AbortController();
-    const timeoutMs = patience * pace.slowBatch('get machineStatus', addresses.length);
+    const timeoutMs = patience * pace.slowBatchMs('get machineStatus', addresses.length);
     const timer = setTimeout(() => abort.abort(), timeoutMs);
     const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal });
     clearTimeout(timer);
@@ -165,7 +165,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const listen = async (patienceMs: number): Promise<boolean> => {
       const before = silent.size;
       await whoIsUp(channel, [...silent], {
-        patienceMs,
+        timeoutMs: patienceMs,
         onFirst: pace.recordResponse,
         onUp(up) {
           for (const address of up) silent.delete(address);
@@ -175,8 +175,8 @@ export function createRollCall(options: RollCallOptions): RollCall {
       });
       return silent.size < before;
     };
-    const isHeard = await listen(pace.slowQuestion());
-    if (!isHeard && silent.size > maxIndividualRequests) await listen(4 * pace.slowQuestion());
+    const isHeard = await listen(pace.slowRequestMs());
+    if (!isHeard && silent.size > maxIndividualRequests) await listen(4 * pace.slowRequestMs());
     await Promise.all(asking);
     // Marking the silent nodes as slow stops the others from waiting for them.
     for (const address of silent) contacts.slow(address);

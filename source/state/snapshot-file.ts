@@ -3,8 +3,8 @@ import { createReadStream, mkdirSync } from 'node:fs';
 import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { RunSnapshot } from '../domain/run/types.ts';
-import { isThereSync, syncFolder } from '../run-step/durable.ts';
-import type { Reading, Via } from '../talosctl/reading.ts';
+import { pathExistsSync, syncFolder } from '../run-step/durable.ts';
+import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
 import { explainError } from '../text/file-words.ts';
 import { type DatabaseState, inspectDatabase } from './etcd-database.ts';
@@ -24,7 +24,7 @@ export interface SnapshotJob {
   readonly path: string;
   readonly signal: AbortSignal;
   /** Saves a snapshot of that node to this path with talosctl. */
-  take(path: string, limits: Pick<Via, 'timeoutMs' | 'signal'>): Promise<Reading<SavedSnapshot>>;
+  take(path: string, limits: Pick<RequestOptions, 'timeoutMs' | 'signal'>): Promise<Reading<SavedSnapshot>>;
 }
 
 export interface VerifiedSnapshot {
@@ -45,8 +45,8 @@ export interface NotTaken {
 async function prepareSnapshotPath(file: string, unverified: string): Promise<string | null> {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    if (isThereSync(file)) return alreadyThere(file);
-    if (isThereSync(unverified)) {
+    if (pathExistsSync(file)) return alreadyThere(file);
+    if (pathExistsSync(unverified)) {
       return `${unverified} exists: another snapshot is in progress, or one was interrupted`;
     }
     return null;
@@ -85,7 +85,7 @@ interface Digests {
   /** This is the hexadecimal SHA-256 of the whole file. */
   readonly whole: string;
   /** This is true if the checksum at the end of the file matches everything before it. */
-  readonly isSound: boolean;
+  readonly isValid: boolean;
 }
 
 async function computeDigests(file: string, bytes: number, signal: AbortSignal): Promise<Digests> {
@@ -102,7 +102,7 @@ async function computeDigests(file: string, bytes: number, signal: AbortSignal):
     checksum.push(data.subarray(ofDatabase));
     at += data.length;
   }
-  return { whole: whole.digest('hex'), isSound: database.digest().equals(Buffer.concat(checksum)) };
+  return { whole: whole.digest('hex'), isValid: database.digest().equals(Buffer.concat(checksum)) };
 }
 
 /** Verifies the trailing checksum of the snapshot at `at`. `file` is the name shown to the user. */
@@ -116,7 +116,7 @@ async function soundness(
     return { problem: `the etcd snapshot ${file} is incomplete: the checksum at its end is missing` };
   }
   const digests = await computeDigests(at, bytes, signal);
-  return digests.isSound
+  return digests.isValid
     ? digests
     : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };
 }
@@ -193,7 +193,8 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hasNoLinks = withoutLinks.includes(code);
-    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file))) return { problem: alreadyThere(file), isRefused: true };
+    if (code === 'EEXIST' || (hasNoLinks && pathExistsSync(file)))
+      return { problem: alreadyThere(file), isRefused: true };
     if (!hasNoLinks) throw error;
     await rename(unverified, file);
   }

@@ -1,4 +1,4 @@
-import type { StreamEnd } from '../talosctl/runner.ts';
+import type { StreamResult } from '../talosctl/runner.ts';
 import type { Channel } from './channel.ts';
 
 /** This limit is enough for a pager, and small enough to hold in memory. */
@@ -10,7 +10,7 @@ export interface TakenFile {
   readonly bytes: Buffer;
   /** This explains why the content was truncated, and is null if it is complete. */
   readonly cut: string | null;
-  readonly end: StreamEnd;
+  readonly end: StreamResult;
 }
 
 /** Reads a file from a node into memory, within a size limit and a time limit. */

@@ -1,9 +1,9 @@
 import type { Failure, FailureKind } from '../domain/failure.ts';
-import { readErrors } from './failures.ts';
-import type { Via } from './reading.ts';
-import type { CallResult, Runner } from './runner.ts';
+import { parseErrorReport } from './failures.ts';
+import type { RequestOptions } from './reading.ts';
+import type { CallResult, TalosctlRunner } from './runner.ts';
 
-export type ActionEnd =
+export type ActionOutcome =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly failure: Failure }
   /** The connection broke or timed out, so the change may or may not have been made. */
@@ -12,59 +12,59 @@ export type ActionEnd =
 /** This part of the client runs short commands that change something. */
 export interface ActionClient {
   /** Runs a command on one node and waits until it ends. The runner refuses unsafe commands. */
-  act(node: string, command: readonly string[], via: Via): Promise<ActionEnd>;
+  act(node: string, command: readonly string[], via: RequestOptions): Promise<ActionOutcome>;
   /** Works like `act`, for a command that prints what it changes. */
-  actWithOutput(node: string, command: readonly string[], via: Via): Promise<ActionOutcomeWithOutput>;
+  actWithOutput(node: string, command: readonly string[], via: RequestOptions): Promise<ActionOutcomeWithOutput>;
 }
 
 export interface ActionOutcomeWithOutput {
-  readonly end: ActionEnd;
+  readonly end: ActionOutcome;
   /** This is the command's raw standard output. */
   readonly printed: string;
 }
 
 export interface ActionClientOptions {
-  readonly runner: Runner;
+  readonly runner: TalosctlRunner;
   /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): CallResult;
 }
 
 /** After these failures, it is unknown whether the change was made. */
-const lostKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled', 'output-limit'];
+const uncertainFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled', 'output-limit'];
 
 /** This matches a redundant prefix like `"192.168.1.101": rpc error: code = PermissionDenied desc = `. */
-const nodeBefore = /^"[^"]*": (?:rpc error: code = \w+ desc = )?/;
+const nodePrefixPattern = /^"[^"]*": (?:rpc error: code = \w+ desc = )?/;
 
 /** An error code other than those of a connection means that Talos itself rejected the request. */
-const answered = /rpc error: code = (?!Unavailable|DeadlineExceeded|Canceled)\w+ desc/;
+const serverErrorPattern = /rpc error: code = (?!Unavailable|DeadlineExceeded|Canceled)\w+ desc/;
 
 /** A control plane refuses `bootstrap` with these messages (machined's v1alpha1_server.go). */
-const ofBootstrap: readonly (readonly [RegExp, FailureKind])[] = [
+const bootstrapErrorPatterns: readonly (readonly [RegExp, FailureKind])[] = [
   [/bootstrap is not available yet|time is not in sync yet|not ready for recovery yet/, 'too-early'],
   [/etcd data directory is not empty/, 'bootstrapped'],
 ];
 
-const wordless: Failure = { kind: 'other', message: 'talosctl failed without an error message', hint: null };
+const noMessageFailure: Failure = { kind: 'other', message: 'talosctl failed without an error message', hint: null };
 
 /** Returns the failure of the call's only node, or null on success. */
 function findActionFailure({ exitCode, stderr, failure }: CallResult): Failure | null {
   if (failure !== null) return failure;
-  const { byNode, unnamed } = readErrors(stderr);
+  const { byNode, unnamed } = parseErrorReport(stderr);
   const [named] = byNode.values();
   // Some commands exit 0 although their node has failed, and only print a warning.
-  const reported = exitCode === 0 ? named : (named ?? unnamed[0] ?? wordless);
+  const reported = exitCode === 0 ? named : (named ?? unnamed[0] ?? noMessageFailure);
   if (reported === undefined) return null;
   const { message, hint } = reported;
-  const kind = ofBootstrap.find(([pattern]) => pattern.test(message))?.[1] ?? reported.kind;
-  return { kind, message: message.replace(nodeBefore, ''), hint };
+  const kind = bootstrapErrorPatterns.find(([pattern]) => pattern.test(message))?.[1] ?? reported.kind;
+  return { kind, message: message.replace(nodePrefixPattern, ''), hint };
 }
 
-export function toActionOutcome(response: CallResult): ActionEnd {
+export function toActionOutcome(response: CallResult): ActionOutcome {
   const failure = findActionFailure(response);
   if (failure === null) return { kind: 'taken' };
-  const isAnswered = response.failure === null && answered.test(response.stderr);
-  const isLost = lostKinds.includes(failure.kind) || response.isKilled === true;
-  return { kind: isLost && !isAnswered ? 'lost' : 'refused', failure };
+  const isServerError = response.failure === null && serverErrorPattern.test(response.stderr);
+  const isLost = uncertainFailureKinds.includes(failure.kind) || response.isKilled === true;
+  return { kind: isLost && !isServerError ? 'lost' : 'refused', failure };
 }
 
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
@@ -72,5 +72,5 @@ export function createActionClient({ runner, refusal }: ActionClientOptions): Ac
     const response = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
     return { end: toActionOutcome(response), printed: response.stdout };
   };
-  return { actWithOutput, act: async (...given) => (await actWithOutput(...given)).end };
+  return { actWithOutput, act: async (...args) => (await actWithOutput(...args)).end };
 }

@@ -1,14 +1,14 @@
 import { isAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
-import { type ClassifiedFailure, type ErrorReport, readErrors } from './failures.ts';
+import { type ClassifiedFailure, type ErrorReport, parseErrorReport } from './failures.ts';
 import { quoteOutput } from './parse/not-understood.ts';
-import type { Parsed, Parser } from './parsers.ts';
+import type { OutputParser, ParsedOutput } from './parsers.ts';
 import type { EndpointFailure, NodeFailure, Reading } from './reading.ts';
 import type { CallResult } from './runner.ts';
 
-interface ReaderKind<T> {
-  readonly fan: 'proxied' | 'sequential';
-  readonly parse: Parser<T>;
+interface ResponseReader<T> {
+  readonly fanOut: 'proxied' | 'sequential';
+  readonly parse: OutputParser<T>;
 }
 
 /**
@@ -25,27 +25,27 @@ function findEndpointFailure(
   for (const failure of failures) {
     if (!failure.connection) continue;
     const isUnnamed = failure.dialled === null;
-    const isOfName = failure.kind === 'name' && isUnnamed;
-    if (isOfName && isAddress(host)) continue;
+    const isNameFailure = failure.kind === 'name' && isUnnamed;
+    if (isNameFailure && isAddress(host)) continue;
     // The endpoint relays two node errors unnamed: a failed handshake (booting or reset), and an unknown name.
     const mayBePassedOn = [...nodes].some(
-      (node) => node !== host && (failure.handshake || (isOfName && !isAddress(node))),
+      (node) => node !== host && (failure.handshake || (isNameFailure && !isAddress(node))),
     );
     const certain = (isUnnamed && !mayBePassedOn) || failure.dialled === host;
     const possible = isUnnamed || certain || (!isAddress(host) && !nodes.has(failure.dialled ?? ''));
-    if (possible) return { ...plain(failure), connection: true, answered: false, certain };
+    if (possible) return { ...toPlainFailure(failure), connection: true, answered: false, certain };
   }
   return null;
 }
 
 /** Returns the nodes that the response does not cover, because they failed or were never reached. */
-function unanswered(
+function findUnansweredNodes(
   report: ErrorReport,
   response: CallResult,
   requested: readonly string[],
   fan: 'proxied' | 'sequential',
 ): ReadonlySet<string> {
-  if (response.failure || report.isNotBegun) return new Set(requested);
+  if (response.failure || report.hasVersionCheckFailed) return new Set(requested);
   const named = new Set(report.byNode.keys());
   if (response.exitCode === 0) return named;
   // talosctl failed without a message, so any node may be missing.
@@ -59,7 +59,7 @@ function unanswered(
   return named;
 }
 
-function parseFailure(message: string): NodeFailure {
+function createParseFailure(message: string): NodeFailure {
   return {
     kind: 'parse',
     message,
@@ -70,38 +70,43 @@ function parseFailure(message: string): NodeFailure {
 }
 
 /** A timeout does not count as a response, even if a server reported it. */
-function ofNode(failure: ClassifiedFailure): NodeFailure {
+function fromClassifiedFailure(failure: ClassifiedFailure): NodeFailure {
   const answered = failure.remote && !failure.connection && failure.kind !== 'timeout';
-  return { ...plain(failure), connection: failure.connection, answered };
+  return { ...toPlainFailure(failure), connection: failure.connection, answered };
 }
 
 function toNodeFailure(failure: Failure): NodeFailure {
   const connection = failure.kind === 'timeout' || failure.kind === 'certificate-expired';
-  return { ...plain(failure), connection, answered: false };
+  return { ...toPlainFailure(failure), connection, answered: false };
 }
 
-function plain({ kind, message, hint }: Failure): Failure {
+function toPlainFailure({ kind, message, hint }: Failure): Failure {
   return { kind, message, hint };
 }
 
-function errorOfNode(node: string, report: ErrorReport, response: CallResult, parsed: Parsed<unknown>): NodeFailure {
+function getNodeError(
+  node: string,
+  report: ErrorReport,
+  response: CallResult,
+  parsed: ParsedOutput<unknown>,
+): NodeFailure {
   const own =
     report.byNode.get(node) ??
     report.unnamed.find((failure) => failure.dialled !== null && failure.dialled === toCanonicalHost(node));
-  if (own) return ofNode(own);
+  if (own) return fromClassifiedFailure(own);
   if (response.failure) return toNodeFailure(response.failure);
   const unreadable = parsed.unreadable.get(node);
-  if (unreadable !== undefined) return parseFailure(`the response cannot be read (${unreadable})`);
+  if (unreadable !== undefined) return createParseFailure(`the response cannot be read (${unreadable})`);
   const [any] = report.unnamed;
-  if (any && response.exitCode !== 0) return ofNode(any);
-  return parseFailure(
+  if (any && response.exitCode !== 0) return fromClassifiedFailure(any);
+  return createParseFailure(
     parsed.garbage
       ? `talosctl printed unreadable output, starting with ${quoteOutput(response.stdout)}`
       : 'talosctl printed nothing about it',
   );
 }
 
-export interface Attributed<T> {
+export interface AttributedResponse<T> {
   readonly reading: Reading<T>;
   /** This is true if the output contains data that names no node. */
   readonly unnamed: boolean;
@@ -110,41 +115,43 @@ export interface Attributed<T> {
 }
 
 /** `get` gives up if its first node cannot be reached, and talosctl 1.14 if any node cannot. */
-function skippedBy<T>(
-  { byNode, isNotBegun }: ErrorReport,
+function findSkippedNodes<T>(
+  { byNode, hasVersionCheckFailed }: ErrorReport,
   { failure }: CallResult,
   requested: readonly string[],
   { values, errors }: Pick<Reading<T>, 'values' | 'errors'>,
   fan: 'proxied' | 'sequential',
 ): readonly string[] {
   if (values.size > 0 || failure !== null) return [];
-  if (isNotBegun) return requested.filter((node) => !byNode.has(node));
+  if (hasVersionCheckFailed) return requested.filter((node) => !byNode.has(node));
   const [first = '', ...rest] = requested;
   return fan === 'sequential' && errors.get(first)?.connection ? rest : [];
 }
 
 /** Assigns every requested node its value or its error. `now` is the response time, in ms since the epoch. */
-export function attribute<T>(
+export function attributeResponse<T>(
   response: CallResult,
   requested: readonly string[],
   endpoint: string,
-  reader: ReaderKind<T>,
+  reader: ResponseReader<T>,
   now: number,
-): Attributed<T> {
-  const report = readErrors(response.stderr);
-  const silent = unanswered(report, response, requested, reader.fan);
+): AttributedResponse<T> {
+  const report = parseErrorReport(response.stderr);
+  const silent = findUnansweredNodes(report, response, requested, reader.fanOut);
   const parsed = reader.parse(response.stdout, requested, (node) => !silent.has(node), now);
   const missing = requested.filter((node) => !parsed.values.has(node));
   // The endpoint is not to blame for errors that it relayed, or that affect only some of the nodes.
-  const passedOn = report.byNode.size + report.unnamed.length - report.ofEndpoint.length;
-  const isOfAll = report.unnamed.length > 0 || report.byNode.size === requested.length;
-  const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && response.exitCode !== 0;
-  const endpointFailure = failedWhole ? findEndpointFailure(report.ofEndpoint, endpoint, requested) : null;
-  const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, response, parsed)]));
-  const hasRemoteError = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
+  const passedOn = report.byNode.size + report.unnamed.length - report.endpointCandidates.length;
+  const isForAllNodes = report.unnamed.length > 0 || report.byNode.size === requested.length;
+  const failedWhole = parsed.values.size === 0 && passedOn === 0 && isForAllNodes && response.exitCode !== 0;
+  const endpointFailure = failedWhole ? findEndpointFailure(report.endpointCandidates, endpoint, requested) : null;
+  const errors = new Map(
+    missing.map((node) => [node, endpointFailure ?? getNodeError(node, report, response, parsed)]),
+  );
+  const hasRemoteError = passedOn > 0 || report.endpointCandidates.some(({ remote }) => remote);
   const skipped =
     endpointFailure === null
-      ? skippedBy(report, response, requested, { values: parsed.values, errors }, reader.fan)
+      ? findSkippedNodes(report, response, requested, { values: parsed.values, errors }, reader.fanOut)
       : [];
   return {
     reading: {

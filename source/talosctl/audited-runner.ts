@@ -1,6 +1,6 @@
 import { outcomes } from '../domain/history.ts';
-import { isMutating } from './commands.ts';
-import type { Call, CallResult, Runner } from './runner.ts';
+import { isMutatingCommand } from './commands.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** A command that may change something gets one audit log entry before it runs, and one after. */
 export interface AuditedCall {
@@ -17,7 +17,7 @@ function describeOutcome({ exitCode, failure }: CallResult): string {
   return failure === null ? 'how it ended is not known' : failure.message;
 }
 
-function refusal(error: unknown): CallResult {
+function toNotRunResponse(error: unknown): CallResult {
   const reason = error instanceof Error ? error.message : String(error);
   const failure = {
     kind: 'other',
@@ -31,8 +31,8 @@ function refusal(error: unknown): CallResult {
  * Logs every command that may change something, and does not run one that cannot be logged first. `note` must write
  * durably, and throw if it cannot.
  */
-export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void): Runner {
-  const run = async (call: Call): Promise<CallResult> => {
+export function createAuditedRunner(runner: TalosctlRunner, note: (call: AuditedCall) => void): TalosctlRunner {
+  const run = async (call: RunnerCall): Promise<CallResult> => {
     const node = call.nodes.length === 0 ? null : call.nodes.join(',');
     const endpoint = call.endpoint === null ? [] : ['-e', call.endpoint];
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];
@@ -40,7 +40,7 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
     try {
       log(outcomes.begun);
     } catch (error) {
-      return refusal(error);
+      return toNotRunResponse(error);
     }
     let outcome = 'refused: it must not be made';
     try {
@@ -55,5 +55,5 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
       }
     }
   };
-  return { ...runner, run: (call) => (isMutating(call.command) ? run(call) : runner.run(call)) };
+  return { ...runner, run: (call) => (isMutatingCommand(call.command) ? run(call) : runner.run(call)) };
 }

@@ -1,16 +1,16 @@
 import type { Failure } from '../domain/failure.ts';
-import { expiredCertificate, readErrors } from './failures.ts';
-import type { Runner, StreamEnd } from './runner.ts';
+import { createExpiredCertFailure, parseErrorReport } from './failures.ts';
+import type { StreamResult, TalosctlRunner } from './runner.ts';
 
 /** With an expired certificate the server hangs up, often before talosctl learns the reason. */
-function isRefusal({ stderr, exitCode, failure }: StreamEnd): boolean {
+function isConnectionFailure({ stderr, exitCode, failure }: StreamResult): boolean {
   if (failure !== null) return failure.kind === 'timeout';
-  const { byNode, unnamed } = readErrors(stderr);
+  const { byNode, unnamed } = parseErrorReport(stderr);
   const failures = [...byNode.values(), ...unnamed];
-  const isOfConnection = failures.every(
+  const isConnectionOnly = failures.every(
     ({ connection, kind }) => connection || kind === 'timeout' || kind === 'unavailable',
   );
-  return isOfConnection && (failures.length > 0 || exitCode !== 0);
+  return isConnectionOnly && (failures.length > 0 || exitCode !== 0);
 }
 
 /**
@@ -18,13 +18,13 @@ function isRefusal({ stderr, exitCode, failure }: StreamEnd): boolean {
  * pipe", a timeout). A response after the expiry proves the local clock wrong. `notAfter` returns the expiry in ms
  * since the epoch, or null if it is unknown.
  */
-export function certificateRunner(runner: Runner, notAfter: () => number | null): Runner {
+export function withExpiredCertDetection(runner: TalosctlRunner, notAfter: () => number | null): TalosctlRunner {
   let disproved: number | null = null;
 
-  function explain(end: StreamEnd, hasOutput: boolean): Failure | null {
+  function explain(end: StreamResult, hasOutput: boolean): Failure | null {
     const expiry = notAfter();
     if (expiry === null || expiry > Date.now() || expiry === disproved) return null;
-    if (!hasOutput && isRefusal(end)) return expiredCertificate(expiry);
+    if (!hasOutput && isConnectionFailure(end)) return createExpiredCertFailure(expiry);
     if (hasOutput || end.exitCode === 0) disproved = expiry;
     return null;
   }

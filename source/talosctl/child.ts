@@ -2,9 +2,16 @@ import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { asSent, privately, takeEarly } from './early-child.ts';
-import { guardGroup } from './guard.ts';
-import { type CallResult, type Child, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
+import { rawOutputEnvironment, takeEarlyChild, withPrivateUmask } from './early-child.ts';
+import { killGroupOnExit } from './guard.ts';
+import {
+  type CallResult,
+  cancelledFailure,
+  maxOutputChars,
+  type RunningChild,
+  type TerminationReason,
+  toTerminationFailure,
+} from './runner.ts';
 
 export interface ChildOptions {
   /** These variables are added to our own environment. */
@@ -19,11 +26,11 @@ export interface ChildOptions {
  * Starts a program without a shell, in its own process group, so that stopping a wrapper script also stops everything
  * that it started.
  */
-export function startChild(file: string, args: readonly string[], options: ChildOptions): Child {
-  const early = takeEarly(file, args);
+export function startChild(file: string, args: readonly string[], options: ChildOptions): RunningChild {
+  const early = takeEarlyChild(file, args);
   if (early) return early;
   const { environment, folder, descriptors = [] } = options;
-  const child = privately(() =>
+  const child = withPrivateUmask(() =>
     execa(file, args, {
       detached: true,
       cleanup: false,
@@ -32,7 +39,7 @@ export function startChild(file: string, args: readonly string[], options: Child
       buffer: false,
       // The cast is needed because execa accepts any descriptor, but its types list only the first few.
       stdio: ['ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
-      env: { ...asSent, ...environment },
+      env: { ...rawOutputEnvironment, ...environment },
       ...(folder === undefined ? {} : { cwd: folder }),
     }),
   );
@@ -43,11 +50,11 @@ export function startChild(file: string, args: readonly string[], options: Child
 /** Collects up to `limit` characters and drops the rest. Returns a function that gets the text so far. */
 export function collectText(stream: Readable | null, limit: number, onOverflow: () => void): () => string {
   const chunks: string[] = [];
-  let room = limit;
+  let remaining = limit;
   stream?.setEncoding('utf8').on('data', (chunk: string) => {
-    if (room > 0) chunks.push(chunk.slice(0, room));
-    if (chunk.length > room) onOverflow();
-    room = Math.max(0, room - chunk.length);
+    if (remaining > 0) chunks.push(chunk.slice(0, remaining));
+    if (chunk.length > remaining) onOverflow();
+    remaining = Math.max(0, remaining - chunk.length);
   });
   return () => chunks.join('');
 }
@@ -58,16 +65,16 @@ const killDelayMs = 1000;
 const closeDelayMs = 500;
 
 /** Stops a running child when it is too slow or is cancelled. */
-export interface OwnedChild {
+export interface ChildWatchdog {
   /** Returns the reason the child was stopped, or null if it exited normally. */
-  ending(): Ending | null;
-  end(reason: Ending): void;
+  ending(): TerminationReason | null;
+  end(reason: TerminationReason): void;
   /** Call this when the child has exited. */
   done(): void;
 }
 
 /** Signals the whole group, so that a wrapper script's children go with it. */
-function signalGroup(pid: number, signal: 'SIGTERM' | 'SIGKILL'): void {
+function signalProcessGroup(pid: number, signal: 'SIGTERM' | 'SIGKILL'): void {
   try {
     process.kill(-pid, signal);
   } catch {
@@ -75,13 +82,13 @@ function signalGroup(pid: number, signal: 'SIGTERM' | 'SIGKILL'): void {
   }
 }
 
-const limited = new Set<number>();
+const pidsWithTimeout = new Set<number>();
 
 /**
  * Returns how long a process has waited for a CPU. On a busy machine, talosctl needs seconds before it even sends a
  * request. Only Linux reports this, so it is 0 elsewhere.
  */
-function starvedMs(pid: number | undefined): number {
+function getCpuWaitMs(pid: number | undefined): number {
   if (pid === undefined) return 0;
   try {
     const [, waited] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ');
@@ -92,38 +99,38 @@ function starvedMs(pid: number | undefined): number {
 }
 
 /** Returns the longest CPU wait among the running children that have a timeout. */
-export const getMaxCpuWaitMs = (): number => Math.max(0, ...[...limited].map(starvedMs));
+export const getMaxCpuWaitMs = (): number => Math.max(0, ...[...pidsWithTimeout].map(getCpuWaitMs));
 
 /** CPU waits extend a child's timeout by at most this multiple of the timeout. */
 const maxTimeoutExtensionFactor = 4;
 /** A shorter CPU wait is normal even on an idle machine. */
-const worthMs = 100;
+const minTimeoutExtensionMs = 100;
 
 /**
  * Watches a child that leads a process group (`detached`). It sends SIGTERM on abort or timeout (infinite for a
  * stream), SIGKILL a second later, and finally closes the pipes, so that waiting always ends. Time spent waiting for a
  * CPU does not count.
  */
-export function watchOver(
-  child: Omit<Child, 'ended'>,
+export function startWatchdog(
+  child: Omit<RunningChild, 'ended'>,
   timeoutMs: number,
   signal: AbortSignal,
-  starved: () => number = () => starvedMs(child.pid),
-): OwnedChild {
+  starved: () => number = () => getCpuWaitMs(child.pid),
+): ChildWatchdog {
   const { pid } = child;
-  let ending: Ending | null = null;
+  let ending: TerminationReason | null = null;
   const timers: NodeJS.Timeout[] = [];
   const later = (ms: number, run: () => void): void => {
     timers.push(setTimeout(run, ms));
   };
 
-  const end = (reason: Ending): void => {
+  const end = (reason: TerminationReason): void => {
     if (ending !== null || (pid === undefined && !child.end)) return;
     ending = reason;
     child.end?.();
     if (pid === undefined) return;
-    signalGroup(pid, 'SIGTERM');
-    later(killDelayMs, () => signalGroup(pid, 'SIGKILL'));
+    signalProcessGroup(pid, 'SIGTERM');
+    later(killDelayMs, () => signalProcessGroup(pid, 'SIGKILL'));
     later(killDelayMs + closeDelayMs, () => {
       child.stdout?.destroy();
       child.stderr?.destroy();
@@ -134,14 +141,14 @@ export function watchOver(
   function endAfter(ms: number, granted: number): void {
     later(ms, () => {
       const earned = Math.min(starved(), maxTimeoutExtensionFactor * timeoutMs);
-      if (earned - granted < worthMs) end('timeout');
+      if (earned - granted < minTimeoutExtensionMs) end('timeout');
       else endAfter(earned - granted, earned);
     });
   }
 
   if (timeoutMs !== Number.POSITIVE_INFINITY) {
     endAfter(timeoutMs, 0);
-    if (pid !== undefined) limited.add(pid);
+    if (pid !== undefined) pidsWithTimeout.add(pid);
   }
   signal.addEventListener('abort', cancel);
   return {
@@ -149,7 +156,7 @@ export function watchOver(
     end,
     done() {
       for (const timer of timers) clearTimeout(timer);
-      if (pid !== undefined) limited.delete(pid);
+      if (pid !== undefined) pidsWithTimeout.delete(pid);
       signal.removeEventListener('abort', cancel);
     },
   };
@@ -168,26 +175,26 @@ export interface LocalProgram {
 }
 
 /** It never rejects, because errors are part of the response. */
-export type RunProgram = (program: LocalProgram) => Promise<CallResult>;
+export type ProgramRunner = (program: LocalProgram) => Promise<CallResult>;
 
 /** Runs a program without a shell, terminal or standard input. It and its children end when we exit. */
-export const runProgram: RunProgram = async (program) => {
+export const runLocalProgram: ProgramRunner = async (program) => {
   const { file, environment = {}, folder, timeoutMs, signal } = program;
   const startedAt = performance.now();
   const durationMs = (): number => performance.now() - startedAt;
-  if (signal.aborted) return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: cancelled };
+  if (signal.aborted) return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
   const child = startChild(file, program.arguments, { environment, folder });
-  const forget = guardGroup(child.pid);
-  const owned = watchOver(child, timeoutMs, signal);
-  const overflow = (): void => owned.end('output-limit');
-  const stdout = collectText(child.stdout, outputLimit.stdout, overflow);
-  const stderr = collectText(child.stderr, outputLimit.stderr, overflow);
+  const forget = killGroupOnExit(child.pid);
+  const watchdog = startWatchdog(child, timeoutMs, signal);
+  const overflow = (): void => watchdog.end('output-limit');
+  const stdout = collectText(child.stdout, maxOutputChars.stdout, overflow);
+  const stderr = collectText(child.stderr, maxOutputChars.stderr, overflow);
   const { exitCode, code, signal: killedBy } = await child.ended;
-  owned.done();
+  watchdog.done();
   forget();
   const output = { stdout: stdout(), stderr: stderr(), durationMs: durationMs() };
-  const ending = owned.ending();
-  if (ending !== null) return { ...output, exitCode: null, failure: failureOfEnding(ending, timeoutMs) };
+  const ending = watchdog.ending();
+  if (ending !== null) return { ...output, exitCode: null, failure: toTerminationFailure(ending, timeoutMs) };
   if (exitCode !== null) return { ...output, exitCode, failure: null };
   const reason = killedBy ? `killed by ${killedBy}` : `cannot be started: ${code ?? 'unknown reason'}`;
   const message = sanitizeLine(`${file} ${reason}`);

@@ -6,22 +6,29 @@ import type { FactName, FactValues } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ActionClient, createActionClient } from './action-client.ts';
-import { attribute } from './attribute.ts';
+import { attributeResponse } from './attribute.ts';
 import { type ConfigurationClient, createConfigurationClient } from './configuration-client.ts';
 import { readKubeletVersion } from './kubelet-version.ts';
 import type { ContainerName } from './parse/containers.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import * as parsers from './parsers.ts';
-import { namingKubernetes } from './program-version.ts';
-import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
+import { withNamespaceFlagSupport } from './program-version.ts';
+import {
+  mergeReadings,
+  proxiedReader,
+  type Reader,
+  type Reading,
+  type RequestOptions,
+  resourceReader,
+} from './reading.ts';
 import { createRunClient, type RunClient } from './run-client.ts';
-import type { CallResult, Runner, StreamCall, StreamEnd } from './runner.ts';
+import type { CallResult, StreamCall, StreamResult, TalosctlRunner } from './runner.ts';
 import { createSurveyClient, type SurveyClient } from './survey-client.ts';
 import { createPartsClient, type PartsClient } from './tabs/parts.ts';
 
 /** Reads all values from `get TYPE -o json`, without secrets. */
-const derivedReader =
+const createDerivedReader =
   (type: string): ResourceReader<Derived> =>
   (resources) => {
     const printed = resources.map(({ metadata, spec }) => ({ id: String(metadata.id), spec }));
@@ -30,19 +37,23 @@ const derivedReader =
   };
 
 /** This part of the client reads the resources that Talos derives from a node's configuration. */
-interface DerivedClient {
+interface DerivedResourcesClient {
   /**
    * Makes one call for each of the `derivedTypes`. Types that this Talos lacks, or that the role may not read, are left
    * out.
    */
-  readDerived(types: readonly string[], address: string, via: Via): Promise<Derived | { readonly problem: string }>;
+  readDerived(
+    types: readonly string[],
+    address: string,
+    via: RequestOptions,
+  ): Promise<Derived | { readonly problem: string }>;
 }
 
 function createDerivedClient(
-  read: <T>(reader: Reader<T>, targets: readonly string[], via: Via) => Promise<Reading<T>>,
-): DerivedClient {
-  async function readType(type: string, address: string, via: Via): Promise<Derived | string> {
-    const reading = await read(resource(type, derivedReader(type), 'null-when-none'), [address], via);
+  read: <T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
+): DerivedResourcesClient {
+  async function readType(type: string, address: string, via: RequestOptions): Promise<Derived | string> {
+    const reading = await read(resourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
     const values = reading.values.get(address);
     if (values) return values;
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
@@ -65,52 +76,58 @@ function createDerivedClient(
 }
 
 /** In 1.14, `version --json` names no node. Plain `version` does, but has fewer details. */
-const versionNames = proxied(['version'], parsers.parseVersionNames);
+const namedVersionReader = proxiedReader(['version'], parsers.parseVersionTextByNode);
 
 /** This maps each fact to the command that reads it (docs/dev/talos.md, "Reading"). */
 const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
-  machineStatus: resource('machinestatus', resources.readMachineStatus),
-  version: { ...proxied(['version', '--json'], parsers.parseVersion), sameWhere: versionNames },
-  machineType: resource('machinetype', resources.readMachineType),
-  hostname: resource('hostname', resources.readHostname),
-  identity: resource('identity', resources.readIdentity),
-  services: proxied(['service'], parsers.parseServices),
-  kubernetesVersion: resource('kubeletspec', resources.readKubernetesVersion),
-  kubernetes: resource('nodestatus', resources.readKubernetesNode, 'null-when-none'),
-  extensions: resource('extensions', resources.readExtensions, 'null-when-none'),
-  etcdMemberId: resource('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
-  etcdStatus: proxied(['etcd', 'status'], parsers.parseEtcdStatus),
-  cpu: resource('cpustat', resources.readCpu),
-  memory: proxied(['memory'], parsers.parseMemory),
+  machineStatus: resourceReader('machinestatus', resources.readMachineStatus),
+  version: { ...proxiedReader(['version', '--json'], parsers.parseVersion), groupingReader: namedVersionReader },
+  machineType: resourceReader('machinetype', resources.readMachineType),
+  hostname: resourceReader('hostname', resources.readHostname),
+  identity: resourceReader('identity', resources.readIdentity),
+  services: proxiedReader(['service'], parsers.parseServices),
+  kubernetesVersion: resourceReader('kubeletspec', resources.readKubernetesVersion),
+  kubernetes: resourceReader('nodestatus', resources.readKubernetesNode, 'null-when-none'),
+  extensions: resourceReader('extensions', resources.readExtensions, 'null-when-none'),
+  etcdMemberId: resourceReader('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
+  etcdStatus: proxiedReader(['etcd', 'status'], parsers.parseEtcdStatus),
+  cpu: resourceReader('cpustat', resources.readCpu),
+  memory: proxiedReader(['memory'], parsers.parseMemory),
 };
 
 /** Returns how talosctl reads this fact from several nodes, which decides how many go into one call. */
 export function getFactFanOutMode(fact: FactName): 'proxied' | 'sequential' {
-  return factReaders[fact].fan;
+  return factReaders[fact].fanOut;
 }
 
-const membersReader = resource('members', resources.readMembers, 'null-when-none');
-const etcdMembersReader = proxied(['etcd', 'members'], parsers.parseEtcdMembers);
-const containersReader = proxied(['containers', '-k'], parsers.parseContainers);
-const clusterNameReader = resource('info', resources.readClusterName);
+const membersReader = resourceReader('members', resources.readMembers, 'null-when-none');
+const etcdMembersReader = proxiedReader(['etcd', 'members'], parsers.parseEtcdMembers);
+const containersReader = proxiedReader(['containers', '-k'], parsers.parseContainers);
+const clusterNameReader = resourceReader('info', resources.readClusterName);
 
 /** Provides typed reads. They never reject for talosctl or cluster errors, which are part of the result. */
-export interface Client extends SurveyClient, RunClient, ActionClient, PartsClient, ConfigurationClient, DerivedClient {
-  readFact<K extends FactName>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<FactValues[K]>>;
+export interface TalosClient
+  extends SurveyClient,
+    RunClient,
+    ActionClient,
+    PartsClient,
+    ConfigurationClient,
+    DerivedResourcesClient {
+  readFact<K extends FactName>(fact: K, nodes: readonly string[], via: RequestOptions): Promise<Reading<FactValues[K]>>;
   /** These cluster-wide lists are read from one node, because every node reports the same. */
-  readMembers(node: string, via: Via): Promise<Reading<readonly Member[]>>;
-  readEtcdMembers(node: string, via: Via): Promise<Reading<readonly EtcdMember[]>>;
-  readClusterName(node: string, via: Via): Promise<Reading<string>>;
+  readMembers(node: string, via: RequestOptions): Promise<Reading<readonly Member[]>>;
+  readEtcdMembers(node: string, via: RequestOptions): Promise<Reading<readonly EtcdMember[]>>;
+  readClusterName(node: string, via: RequestOptions): Promise<Reading<string>>;
   /** Reads a node's Kubernetes containers, both running and exited. */
-  readContainers(node: string, via: Via): Promise<Reading<readonly ContainerName[]>>;
+  readContainers(node: string, via: RequestOptions): Promise<Reading<readonly ContainerName[]>>;
   /** Follows a stream (`events`, `logs -f`, `health`) until it ends or is aborted. */
-  follow(stream: StreamCall): Promise<StreamEnd>;
+  follow(stream: StreamCall): Promise<StreamResult>;
 }
 
 /** This limits the concurrent single-node reads when a batch has to be split up. */
-const parallelReads = 8;
+const maxParallelReads = 8;
 
-async function eachAlone<T>(
+async function readEachSeparately<T>(
   nodes: readonly string[],
   read: (node: string) => Promise<Reading<T>>,
 ): Promise<Reading<T>> {
@@ -119,39 +136,41 @@ async function eachAlone<T>(
   const worker = async (): Promise<void> => {
     for (let node = rest.shift(); node !== undefined; node = rest.shift()) readings.push(await read(node));
   };
-  await Promise.all(Array.from({ length: Math.min(parallelReads, nodes.length) }, worker));
-  return readings.reduce(merge);
+  await Promise.all(Array.from({ length: Math.min(maxParallelReads, nodes.length) }, worker));
+  return readings.reduce(mergeReadings);
 }
 
 /** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
-function refusal(error: unknown): CallResult {
+function toRefusedResponse(error: unknown): CallResult {
   if (!(error instanceof AppError)) throw error;
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
 
 /** `programVersion` returns the talosctl version, if it is known. */
-export function createClient(given: Runner, programVersion?: () => string | undefined): Client {
-  const runner = namingKubernetes(given, programVersion);
+export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: () => string | undefined): TalosClient {
+  const runner = withNamespaceFlagSupport(baseRunner, programVersion);
 
-  async function read<T>(reader: Reader<T>, targets: readonly string[], via: Via): Promise<Reading<T>> {
-    const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(refusal);
-    const { reading, unnamed, skipped } = attribute(response, targets, via.endpoint, reader, Date.now());
+  async function read<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
+    const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(toRefusedResponse);
+    const { reading, unnamed, skipped } = attributeResponse(response, targets, via.endpoint, reader, Date.now());
     if (reading.endpointFailure || targets.length < 2) return reading;
     if (unnamed) return readApart(reader, targets, via);
     if (skipped.length === 0) return reading;
     const errors = new Map([...reading.errors].filter(([node]) => !skipped.includes(node)));
-    return merge({ ...reading, errors }, await read(reader, skipped, via));
+    return mergeReadings({ ...reading, errors }, await read(reader, skipped, via));
   }
 
   /** If the output names no node, only nodes that are known to have the same value are read together. */
-  async function readApart<T>(reader: Reader<T>, targets: readonly string[], via: Via): Promise<Reading<T>> {
-    const alone = (nodes: readonly string[]): Promise<Reading<T>> =>
-      eachAlone(nodes, (node) => read(reader, [node], via));
-    if (!reader.sameWhere) return alone(targets);
-    const { values, ...common } = await read(reader.sameWhere, targets, via);
+  async function readApart<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
+    const readEach = (nodes: readonly string[]): Promise<Reading<T>> =>
+      readEachSeparately(nodes, (node) => read(reader, [node], via));
+    if (!reader.groupingReader) return readEach(targets);
+    const { values, ...common } = await read(reader.groupingReader, targets, via);
     const groups = [...Map.groupBy(values, ([, value]) => value).values()].map((group) => group.map(([node]) => node));
-    const readings = groups.map((nodes) => (nodes.length === targets.length ? alone(nodes) : read(reader, nodes, via)));
-    return (await Promise.all(readings)).reduce<Reading<T>>(merge, { ...common, values: new Map() });
+    const readings = groups.map((nodes) =>
+      nodes.length === targets.length ? readEach(nodes) : read(reader, nodes, via),
+    );
+    return (await Promise.all(readings)).reduce<Reading<T>>(mergeReadings, { ...common, values: new Map() });
   }
 
   return {
@@ -163,15 +182,15 @@ export function createClient(given: Runner, programVersion?: () => string | unde
     readEtcdMembers: (node, via) => read(etcdMembersReader, [node], via),
     readClusterName: (node, via) => read(clusterNameReader, [node], via),
     readContainers: (node, via) => read(containersReader, [node], via),
-    ...createSurveyClient({ runner, read, eachAlone, refusal }),
-    ...createRunClient({ runner, read, refusal }),
-    ...createActionClient({ runner, refusal }),
+    ...createSurveyClient({ runner, read, readIndividually: readEachSeparately, refusal: toRefusedResponse }),
+    ...createRunClient({ runner, read, refusal: toRefusedResponse }),
+    ...createActionClient({ runner, refusal: toRefusedResponse }),
     ...createPartsClient({ read }),
-    ...createConfigurationClient({ runner, read, refusal }),
+    ...createConfigurationClient({ runner, read, refusal: toRefusedResponse }),
     ...createDerivedClient(read),
     follow: (stream) =>
       runner.follow(stream).catch((error: unknown) => {
-        const { stdout: _, ...end } = refusal(error);
+        const { stdout: _, ...end } = toRefusedResponse(error);
         return end;
       }),
   };

@@ -1,5 +1,5 @@
 import { AppError } from '../text/errors.ts';
-import type { Child, Target } from './runner.ts';
+import type { CallTarget, RunningChild } from './runner.ts';
 
 /**
  * Any command that is not listed here counts as a change, so an unknown command needs exactly one explicit node and
@@ -33,38 +33,38 @@ const readOnlyCommands: readonly (readonly string[])[] = [
 /** These reads take only one node per call ("not supported with multiple nodes"), or return a secret. */
 const singleNodeCommands: readonly (readonly string[])[] = [['read'], ['kubeconfig'], ['health']];
 
-function startsWith(command: readonly string[], words: readonly string[]): boolean {
+function hasPrefix(command: readonly string[], words: readonly string[]): boolean {
   return words.every((word, index) => command[index] === word);
 }
 
 /** Only a dry run in try mode is harmless. In any other mode, it would end somebody else's trial. */
-const isCheck = (command: readonly string[]): boolean =>
+const isConfigDryRun = (command: readonly string[]): boolean =>
   command[0] === 'apply-config' && command.includes('--dry-run') && command.includes('try');
 
-const isReadOfOne = (command: readonly string[]): boolean =>
-  isCheck(command) || singleNodeCommands.some((words) => startsWith(command, words));
+const isSingleNodeRead = (command: readonly string[]): boolean =>
+  isConfigDryRun(command) || singleNodeCommands.some((words) => hasPrefix(command, words));
 
 /** `service` alone lists services and `service ID` shows one, but a third word (start, stop, restart) changes something. */
-export function isReadOnly(command: readonly string[]): boolean {
+export function isReadOnlyCommand(command: readonly string[]): boolean {
   if (command[0] === 'service' || command[0] === 'services') {
     return command.slice(1).filter((word) => !word.startsWith('-')).length <= 1;
   }
-  return readOnlyCommands.some((words) => startsWith(command, words));
+  return readOnlyCommands.some((words) => hasPrefix(command, words));
 }
 
 /** A command must name exactly one node if it changes something, or if talosctl requires that. */
-export function needsOneNode(command: readonly string[]): boolean {
-  return !isReadOnly(command) || isReadOfOne(command);
+export function isSingleNodeCommand(command: readonly string[]): boolean {
+  return !isReadOnlyCommand(command) || isSingleNodeRead(command);
 }
 
 /** Returns true if the command may change something on a node, which any unlisted command may. */
-export function isMutating(command: readonly string[]): boolean {
-  return !(isReadOnly(command) || isLocal(command) || isReadOfOne(command));
+export function isMutatingCommand(command: readonly string[]): boolean {
+  return !(isReadOnlyCommand(command) || isLocalCommand(command) || isSingleNodeRead(command));
 }
 
 /** Local commands, such as those about the talosconfig, contact no node. */
-export function isLocal(command: readonly string[]): boolean {
-  return localCommands.some((words) => startsWith(command, words));
+export function isLocalCommand(command: readonly string[]): boolean {
+  return localCommands.some((words) => hasPrefix(command, words));
 }
 
 const localCommands: readonly (readonly string[])[] = [
@@ -73,36 +73,36 @@ const localCommands: readonly (readonly string[])[] = [
   ['version', '--client'],
 ];
 
-const listContainers = ['containers', 'logs', 'restart', 'stats'];
+const containerCommands = ['containers', 'logs', 'restart', 'stats'];
 
 /** Returns true if the command targets Kubernetes containers with `-k`. */
 export const isKubernetesCommand = ([name = '', ...words]: readonly string[]): boolean =>
-  listContainers.includes(name) && words.includes('-k');
+  containerCommands.includes(name) && words.includes('-k');
 
 /** Replaces `-k`, which is deprecated in talosctl 1.15 and newer. */
-export const withNamespace = (command: readonly string[]): readonly string[] =>
+export const withCriNamespaceFlag = (command: readonly string[]): readonly string[] =>
   command.flatMap((word) => (word === '-k' ? ['--namespace', 'cri'] : [word]));
 
 /** These flags set the target and the credentials. Only one place adds them, and no command may contain them. */
-const reservedFlags = /^(-[nec]|--(nodes|endpoints|cluster|context|talosconfig|siderov1-keys-dir))/;
+const reservedFlagPattern = /^(-[nec]|--(nodes|endpoints|cluster|context|talosconfig|siderov1-keys-dir))/;
 
 /** Finds an argument that would change the command's target and so bypass the checks. */
-function reservedFlagIn(command: readonly string[]): string | null {
-  return command.find((word) => reservedFlags.test(word)) ?? null;
+function findReservedFlag(command: readonly string[]): string | null {
+  return command.find((word) => reservedFlagPattern.test(word)) ?? null;
 }
 
 /** Describes how to start talosctl. `leadingArguments` go before its own, as the simulator's script does. */
-export interface Program {
+export interface TalosctlExecutable {
   readonly file: string;
   readonly leadingArguments: readonly string[];
   /** These variables are added to the environment of every call. */
   readonly environment: Readonly<Record<string, string>>;
   /** Starts a call more cheaply than by spawning a process. */
-  readonly start?: (args: readonly string[]) => Child;
+  readonly start?: (args: readonly string[]) => RunningChild;
 }
 
 /** The talosconfig and context are passed explicitly to every call, so that the environment has no influence on them. */
-export interface Identity {
+export interface TalosctlIdentity {
   readonly talosconfig: string;
   readonly context: string;
   /** This is used for displaying commands, and is absent without a jump host. */
@@ -120,15 +120,19 @@ export interface Identity {
  * endpoint, and changes without exactly one node.
  * @throws AppError of kind `configuration`, in which case the call is never made
  */
-export function buildArguments(command: readonly string[], target: Target, identity: Identity): readonly string[] {
+export function buildTalosctlArguments(
+  command: readonly string[],
+  target: CallTarget,
+  identity: TalosctlIdentity,
+): readonly string[] {
   const shared = ['--talosconfig', identity.talosconfig, '--context', identity.context];
   const name = command.join(' ');
-  const reserved = reservedFlagIn(command);
+  const reserved = findReservedFlag(command);
   if (reserved !== null) {
     throw new AppError('configuration', `refused: \`talosctl ${name}\` names its own target (${reserved})`);
   }
-  if (isLocal(command)) return [...command, ...shared];
-  if (needsOneNode(command) && target.nodes.length !== 1) {
+  if (isLocalCommand(command)) return [...command, ...shared];
+  if (isSingleNodeCommand(command) && target.nodes.length !== 1) {
     throw new AppError(
       'configuration',
       `refused: \`talosctl ${name}\` needs exactly one node, got ${target.nodes.length}`,

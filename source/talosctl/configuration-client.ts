@@ -2,27 +2,27 @@ import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { NodeConfiguration, NodeConfigurations } from '../domain/drift/node-drift.ts';
 import { toActionOutcome } from './action-client.ts';
-import { readDocuments } from './parse/configuration-documents.ts';
-import { unquoted } from './parse/configuration-text.ts';
-import { withPlainLines } from './parse/editable-configuration.ts';
-import { type Parser, sortByNode } from './parsers.ts';
-import { fileArgument } from './private-file.ts';
-import type { Reader, Reading, Via } from './reading.ts';
-import type { CallResult, Runner } from './runner.ts';
+import { parseConfigDocuments } from './parse/configuration-documents.ts';
+import { unquoteConfigSpec } from './parse/configuration-text.ts';
+import { normalizeLineEndings } from './parse/editable-configuration.ts';
+import { groupByNode, type OutputParser } from './parsers.ts';
+import { privateFileArgument } from './private-file.ts';
+import type { Reader, Reading, RequestOptions } from './reading.ts';
+import type { CallResult, TalosctlRunner } from './runner.ts';
 
 /** Turns Talos's error list ("2 errors occurred:" and a bullet line for each) into "one; two". */
-export function errorsInLine(text: string): string {
+export function joinErrorList(text: string): string {
   return text.replace(/\d+ errors? occurred:\s*\*\s*/g, '').replace(/\s*\n\s*\*\s*/g, '; ');
 }
 
-const resource = z.object({
+const configResourceSchema = z.object({
   node: z.string(),
   metadata: z.object({ id: z.string(), updated: z.union([z.string(), z.date()]).nullish() }),
   spec: z.unknown(),
 });
 
 /** Parse errors must not quote the text, because a configuration is full of secrets. */
-const options = { logLevel: 'silent', prettyErrors: false, uniqueKeys: false } as const;
+const yamlParseOptions = { logLevel: 'silent', prettyErrors: false, uniqueKeys: false } as const;
 
 interface PrintedNodeConfiguration extends NodeConfiguration {
   readonly node: string;
@@ -30,29 +30,29 @@ interface PrintedNodeConfiguration extends NodeConfiguration {
   readonly id: string;
 }
 
-function readOne(text: string): PrintedNodeConfiguration | null {
+function parseNodeConfiguration(text: string): PrintedNodeConfiguration | null {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1];
   if (node === undefined) return null;
   const unread = { node, id: 'v1alpha1', updatedAt: null, documents: null };
   try {
-    const { metadata, spec } = resource.parse(YAML.parse(text, options));
-    const whole = unquoted(spec);
+    const { metadata, spec } = configResourceSchema.parse(YAML.parse(text, yamlParseOptions));
+    const whole = unquoteConfigSpec(spec);
     // Talos treats a lone carriage return as a line break and preserves it, but our parser does not.
-    const kept = withPlainLines(typeof whole === 'string' ? whole : YAML.stringify(whole, options));
-    const read = readDocuments(kept);
+    const plainText = normalizeLineEndings(typeof whole === 'string' ? whole : YAML.stringify(whole, yamlParseOptions));
+    const read = parseConfigDocuments(plainText);
     const updatedAt = metadata.updated ? new Date(metadata.updated).getTime() : null;
     const documents = 'documents' in read ? read.documents : null;
-    return { node, id: metadata.id, updatedAt, documents, text: kept };
+    return { node, id: metadata.id, updatedAt, documents, text: plainText };
   } catch {
     return unread;
   }
 }
 
 /** Parses `get machineconfig -o yaml`. Configurations are indented in it, so "---" only separates resources. */
-export function readNodeConfigurations(stdout: string): readonly PrintedNodeConfiguration[] {
+export function parseNodeConfigurations(stdout: string): readonly PrintedNodeConfiguration[] {
   return stdout
     .split(/^---$/m)
-    .map(readOne)
+    .map(parseNodeConfiguration)
     .filter((one) => one !== null);
 }
 
@@ -62,9 +62,9 @@ function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): NodeC
 }
 
 /** In truncated output the last configuration is incomplete, so that node has to be read again. */
-const parse: Parser<NodeConfigurations> = (stdout, requested, answered) => {
-  const printed = readNodeConfigurations(stdout);
-  const { byNode, unnamed, garbage } = sortByNode(
+const parseConfigurationsByNode: OutputParser<NodeConfigurations> = (stdout, requested, answered) => {
+  const printed = parseNodeConfigurations(stdout);
+  const { byNode, unnamed, garbage } = groupByNode(
     printed.map((one) => ({ node: one.node, value: one })),
     requested,
   );
@@ -80,10 +80,10 @@ const parse: Parser<NodeConfigurations> = (stdout, requested, answered) => {
 };
 
 /** This reads both the active configuration and the one on disk. */
-const reader: Reader<NodeConfigurations> = {
+const configurationsReader: Reader<NodeConfigurations> = {
   command: ['get', 'machineconfig', '-o', 'yaml'],
-  fan: 'sequential',
-  parse,
+  fanOut: 'sequential',
+  parse: parseConfigurationsByNode,
 };
 
 /**
@@ -91,33 +91,33 @@ const reader: Reader<NodeConfigurations> = {
  * them.
  */
 export interface ConfigurationClient {
-  readConfigurations(nodes: readonly string[], via: Via): Promise<Reading<NodeConfigurations>>;
+  readConfigurations(nodes: readonly string[], via: RequestOptions): Promise<Reading<NodeConfigurations>>;
   /** Has a node validate a new configuration, changing nothing. Returns the reason it is rejected, or null. */
-  checkConfiguration(node: string, text: string, via: Via): Promise<string | null>;
+  checkConfiguration(node: string, text: string, via: RequestOptions): Promise<string | null>;
 }
 
 interface ConfigurationClientOptions {
-  readonly runner: Runner;
-  readonly read: <T>(reader: Reader<T>, requested: readonly string[], via: Via) => Promise<Reading<T>>;
+  readonly runner: TalosctlRunner;
+  readonly read: <T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions) => Promise<Reading<T>>;
   /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): CallResult;
 }
 
 /** In any other mode, a dry run would end somebody else's trial. */
-const checkCommand = ['apply-config', '--file', fileArgument, '--mode', 'try', '--dry-run'] as const;
+const dryRunCommand = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--dry-run'] as const;
 
 /** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */
-const needsReboot = /can't be applied in immediate mode/;
+const needsRebootPattern = /can't be applied in immediate mode/;
 
 export function createConfigurationClient({ runner, read, refusal }: ConfigurationClientOptions): ConfigurationClient {
   return {
-    readConfigurations: (nodes, via) => read(reader, nodes, via),
+    readConfigurations: (nodes, via) => read(configurationsReader, nodes, via),
     async checkConfiguration(node, input, via) {
-      const response = await runner.run({ command: checkCommand, nodes: [node], ...via, input }).catch(refusal);
+      const response = await runner.run({ command: dryRunCommand, nodes: [node], ...via, input }).catch(refusal);
       // The diff is cut off because it contains secrets.
       const stderr = response.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
-      if (needsReboot.test(stderr)) return null;
-      const end = toActionOutcome({ ...response, stderr: errorsInLine(stderr) });
+      if (needsRebootPattern.test(stderr)) return null;
+      const end = toActionOutcome({ ...response, stderr: joinErrorList(stderr) });
       return end.kind === 'taken' ? null : end.failure.message;
     },
   };

@@ -1,20 +1,20 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
-import { guardGroup } from './guard.ts';
-import type { Child, Outcome } from './runner.ts';
+import { killGroupOnExit } from './guard.ts';
+import type { ChildExit, RunningChild } from './runner.ts';
 
-interface Early {
+interface EarlyChild {
   readonly command: string;
-  readonly child: Child;
+  readonly child: RunningChild;
   readonly forget: () => void;
 }
 
-let early: Early | null = null;
+let earlyChild: EarlyChild | null = null;
 
 const toCommandKey = (file: string, args: readonly string[]): string => JSON.stringify([file, ...args]);
 
 /** Files that the child writes (snapshots, support bundles) are private to the user from the first byte. */
-export function privately<T>(start: () => T): T {
+export function withPrivateUmask<T>(start: () => T): T {
   const before = process.umask(0o077);
   try {
     return start();
@@ -27,16 +27,16 @@ export function privately<T>(start: () => T): T {
  * A talosctl that reads mostly waits for the network, and with several threads it spends a quarter of its time waking
  * them. The user's own setting takes precedence.
  */
-export const forStream = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
+export const streamEnvironment = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
 
 /** A short call also collects garbage less often, because at start-up that costs a fifth of its CPU time. */
-export const forShortCall = { ...forStream, GOGC: process.env.GOGC ?? '400' };
+export const shortCallEnvironment = { ...streamEnvironment, GOGC: process.env.GOGC ?? '400' };
 
 /**
  * From 1.15 on, talosctl escapes control characters, as in `\x1b`. This makes it print what the node sent, as older
  * versions do, because all text is sanitised when it is parsed.
  */
-export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
+export const rawOutputEnvironment = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
 /**
  * Starts a talosctl that only reads, before execa and the rest of the program are loaded. Whoever starts the same
@@ -44,10 +44,10 @@ export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
  *
  * @returns its standard output, once it has ended
  */
-export function startEarly(file: string, args: readonly string[]): Promise<string> {
-  const env = { ...process.env, ...asSent, ...forShortCall };
-  const child = privately(() => spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }));
-  const ended = new Promise<Outcome>((resolve) => {
+export function startEarlyChild(file: string, args: readonly string[]): Promise<string> {
+  const env = { ...process.env, ...rawOutputEnvironment, ...shortCallEnvironment };
+  const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }));
+  const ended = new Promise<ChildExit>((resolve) => {
     child.once('error', ({ code }: NodeJS.ErrnoException) =>
       resolve({ exitCode: null, signal: null, code: code ?? null }),
     );
@@ -58,23 +58,27 @@ export function startEarly(file: string, args: readonly string[]): Promise<strin
   const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
   const pieces: Buffer[] = [];
   child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
-  early = { command: toCommandKey(file, args), child: { pid, stdout, stderr, ended }, forget: guardGroup(pid) };
+  earlyChild = {
+    command: toCommandKey(file, args),
+    child: { pid, stdout, stderr, ended },
+    forget: killGroupOnExit(pid),
+  };
   return ended.then(() => Buffer.concat(pieces).toString());
 }
 
 /** Returns the early child, at most once, if it was started with this command. */
-export function takeEarly(file: string, args: readonly string[]): Child | null {
-  if (early?.command !== toCommandKey(file, args)) return null;
-  const { child, forget } = early;
+export function takeEarlyChild(file: string, args: readonly string[]): RunningChild | null {
+  if (earlyChild?.command !== toCommandKey(file, args)) return null;
+  const { child, forget } = earlyChild;
   forget();
-  early = null;
+  earlyChild = null;
   return child;
 }
 
 /** Stops the early child if nobody has taken it. */
-export function endEarly(): void {
-  const { pid } = early?.child ?? {};
-  early = null;
+export function stopEarlyChild(): void {
+  const { pid } = earlyChild?.child ?? {};
+  earlyChild = null;
   if (pid === undefined) return;
   try {
     // Nothing waits for the child, so it stays registered with the clean-up shell until the program exits.

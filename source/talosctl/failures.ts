@@ -16,7 +16,7 @@ export interface ClassifiedFailure extends Failure {
   readonly remote: boolean;
 }
 
-interface Rule {
+interface FailureRule {
   readonly pattern: RegExp;
   readonly kind: FailureKind;
   readonly connection: boolean;
@@ -30,25 +30,26 @@ interface Rule {
  * These errors mean that the node responds but its etcd or containerd does not. They are not about our connection,
  * because talosctl never connects to those services itself.
  */
-const ofOwnService = /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
+const nodeServiceErrorPattern =
+  /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
 
 /** In a shutdown, apid outlives machined and still forwards requests, so only the target node is affected. */
-const ofMachined = /dial unix \S*machine\.sock/;
+const machinedErrorPattern = /dial unix \S*machine\.sock/;
 
 /** A node's failure to reach a registry says nothing about our connection to the node. */
-const ofRegistry = /error pulling image|failed to pull image/;
+const registryErrorPattern = /error pulling image|failed to pull image/;
 
 /**
  * These errors come from a server that does not speak gRPC: plain text, as from a web or SSH server, or TLS without
  * HTTP/2 (credentials/tls.go and internal/transport/http2_client.go in grpc-go).
  */
-const ofOtherService =
+const nonTalosServerPattern =
   /first record does not look like a TLS handshake|missing selected ALPN property|no application protocol|http2: frame too large|looked like an HTTP\/1/;
 
-export const isOtherService = (stderr: string): boolean => ofOtherService.test(stderr);
+export const isNonTalosServerError = (stderr: string): boolean => nonTalosServerPattern.test(stderr);
 
 /** The first matching rule wins. test/fixtures/matched-words.txt lists the source of each wording. */
-const rules: readonly Rule[] = [
+const failureRules: readonly FailureRule[] = [
   {
     pattern: /create etcd client.*context deadline exceeded/,
     kind: 'unavailable',
@@ -56,17 +57,17 @@ const rules: readonly Rule[] = [
     hint: null,
     message: 'the etcd service is not responding',
   },
-  { pattern: ofOwnService, kind: 'unavailable', connection: false, hint: null },
-  { pattern: ofRegistry, kind: 'other', connection: false, hint: null },
+  { pattern: nodeServiceErrorPattern, kind: 'unavailable', connection: false, hint: null },
+  { pattern: registryErrorPattern, kind: 'other', connection: false, hint: null },
   {
-    pattern: ofMachined,
+    pattern: machinedErrorPattern,
     kind: 'unavailable',
     connection: true,
     hint: null,
     message: 'machined is not responding; the node may be shutting down',
   },
   {
-    pattern: ofOtherService,
+    pattern: nonTalosServerPattern,
     kind: 'unavailable',
     connection: true,
     hint: 'check the address: it may be that of another machine, or of a load balancer that forwards to another port',
@@ -202,7 +203,7 @@ const rules: readonly Rule[] = [
 ];
 
 /** `notAfter` is the expiry of the talosconfig's client certificate, in ms since the epoch. */
-export function expiredCertificate(notAfter: number): Failure {
+export function createExpiredCertFailure(notAfter: number): Failure {
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return {
     kind: 'certificate-expired',
@@ -212,7 +213,7 @@ export function expiredCertificate(notAfter: number): Failure {
 }
 
 /** Returns the useful part of an error, without the prefixes that gRPC and talosctl add. */
-export function essence(text: string): string {
+export function stripErrorPrefixes(text: string): string {
   const line = sanitizeMessage(text)
     .replace(/^(ERROR|WARNING): /, '')
     // From 1.14 on, each node's error is wrapped with the node's name.
@@ -238,24 +239,24 @@ export function essence(text: string): string {
 const maxErrorLength = 8192;
 
 /** The middle is dropped, because the cause of an error is at its start or its end. */
-function shortened(text: string): string {
+function truncateMiddle(text: string): string {
   return text.length <= maxErrorLength
     ? text
     : `${text.slice(0, maxErrorLength / 2)} … ${text.slice(-maxErrorLength / 2)}`;
 }
 
 /** Classifies one talosctl error, which may span a few lines. */
-export function classify(errorText: string): ClassifiedFailure {
-  const text = shortened(errorText);
-  const rule = rules.find(({ pattern }) => pattern.test(text));
+export function classifyFailure(errorText: string): ClassifiedFailure {
+  const text = truncateMiddle(errorText);
+  const rule = failureRules.find(({ pattern }) => pattern.test(text));
   const dial =
-    ofOwnService.test(text) || ofRegistry.test(text)
+    nodeServiceErrorPattern.test(text) || registryErrorPattern.test(text)
       ? null
       : /dial tcp (\[[^\]]+\]|[^\s:]+):\d+|lookup ([^\s:]+)/.exec(text);
   const dialled = dial?.[1] ?? dial?.[2];
   return {
     kind: rule?.kind ?? 'other',
-    message: rule?.message ?? essence(text),
+    message: rule?.message ?? stripErrorPrefixes(text),
     hint: typeof rule?.hint === 'function' ? rule.hint() : (rule?.hint ?? null),
     connection: rule?.connection ?? false,
     dialled: dialled === undefined ? null : toCanonicalHost(dialled),
@@ -274,22 +275,22 @@ export interface ErrorReport {
    * The endpoint may be to blame for these: the unnamed errors, and all errors from 1.14, which puts the node's name
    * before any failure on the way. In earlier versions, the endpoint named the failed nodes behind it.
    */
-  readonly ofEndpoint: readonly ClassifiedFailure[];
+  readonly endpointCandidates: readonly ClassifiedFailure[];
   /** talosctl 1.14 first requests every node's version. If one fails, it sends no node the real request. */
-  readonly isNotBegun: boolean;
+  readonly hasVersionCheckFailed: boolean;
 }
 
-const namedLine = /^\s*\* ([^\s"]+): (rpc error: .*|service ".*|.*error.*)$/;
+const nodeBulletPattern = /^\s*\* ([^\s"]+): (rpc error: .*|service ".*|.*error.*)$/;
 /** talosctl 1.14 prints "error from node X: …", "error listing resources on node X: …" and the like. */
-const clientLine = /^(?:[a-z ]{1,60}: )?(?:error|failed)[a-z ]{0,60} (?:from|on|for|to) node ([^\s"]+): (.*)$/;
-const versionCheck = /^([^\s":]\S*): error (?:getting|parsing) server version: (.*)$/;
-const starLine = /^\s*\* (rpc error: .*)$/;
+const nodeErrorPattern = /^(?:[a-z ]{1,60}: )?(?:error|failed)[a-z ]{0,60} (?:from|on|for|to) node ([^\s"]+): (.*)$/;
+const versionCheckErrorPattern = /^([^\s":]\S*): error (?:getting|parsing) server version: (.*)$/;
+const unnamedBulletPattern = /^\s*\* (rpc error: .*)$/;
 
 /** A real error report has no more lines than a cluster has nodes. */
 const maxErrorLines = 2000;
 
 /** Noise is version skew, deprecated flags, error counts, and our own cancellations (one per node in 1.14). */
-function isNoise(line: string): boolean {
+function isNoiseLine(line: string): boolean {
   return (
     line.trim() === '' ||
     line.endsWith('rpc error: code = Canceled desc = context canceled') ||
@@ -300,13 +301,13 @@ function isNoise(line: string): boolean {
 }
 
 /** Returns one text per error. A line that ends with a colon is followed by its reasons, indented by tabs. */
-function errorTexts(stderr: string): readonly string[] {
+function splitErrors(stderr: string): readonly string[] {
   const errors: [head: string, ...reasons: string[]][] = [];
   let open: string[] | null = null;
   for (const line of stderr.split('\n', maxErrorLines)) {
-    if (open && /^\t+\S/.test(line) && !namedLine.test(line) && !starLine.test(line)) {
+    if (open && /^\t+\S/.test(line) && !nodeBulletPattern.test(line) && !unnamedBulletPattern.test(line)) {
       open.push(line.replace(/^\t+(\* )?/, ''));
-    } else if (isNoise(line)) open = null;
+    } else if (isNoiseLine(line)) open = null;
     else {
       const error: [string] = [line];
       errors.push(error);
@@ -321,24 +322,24 @@ function errorTexts(stderr: string): readonly string[] {
  * memory, etcd), `\t* rpc error …` (get, where only the dial text names the node), one bare line, and from 1.14 on one
  * line per node.
  */
-export function readErrors(stderr: string): ErrorReport {
+export function parseErrorReport(stderr: string): ErrorReport {
   const byNode = new Map<string, ClassifiedFailure>();
   const unnamed: ClassifiedFailure[] = [];
   const byClient: ClassifiedFailure[] = [];
   const behindEndpoint = new Set<ClassifiedFailure>();
-  let isNotBegun = false;
-  for (const line of errorTexts(stderr)) {
-    const check = versionCheck.exec(line);
-    const own = check ?? clientLine.exec(line);
-    const named = own ?? namedLine.exec(line);
-    const failure = classify(named?.[2] || (starLine.exec(line)?.[1] ?? line));
-    if (ofMachined.test(line)) behindEndpoint.add(failure);
-    isNotBegun ||= check !== null;
+  let hasVersionCheckFailed = false;
+  for (const line of splitErrors(stderr)) {
+    const check = versionCheckErrorPattern.exec(line);
+    const own = check ?? nodeErrorPattern.exec(line);
+    const named = own ?? nodeBulletPattern.exec(line);
+    const failure = classifyFailure(named?.[2] || (unnamedBulletPattern.exec(line)?.[1] ?? line));
+    if (machinedErrorPattern.test(line)) behindEndpoint.add(failure);
+    hasVersionCheckFailed ||= check !== null;
     if (named?.[1] && named[2]) {
       byNode.set(named[1], failure);
       if (own) byClient.push(failure);
     } else unnamed.push(failure);
   }
-  const ofEndpoint = [...unnamed, ...byClient].filter((failure) => !behindEndpoint.has(failure));
-  return { byNode, unnamed, ofEndpoint, isNotBegun };
+  const endpointCandidates = [...unnamed, ...byClient].filter((failure) => !behindEndpoint.has(failure));
+  return { byNode, unnamed, endpointCandidates, hasVersionCheckFailed };
 }

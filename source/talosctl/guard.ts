@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
  * This shell script cleans up after us. Its standard input closes however we exit, and it then stops the registered
  * process groups and deletes the registered directories. A line is "+PID", "-PID" or "/FOLDER".
  */
-const script = `
+const cleanupScript = `
 PATH=$PATH:/usr/bin:/bin
 g=' '
 while IFS= read -r l; do
@@ -22,28 +22,28 @@ sleep 1
 for p in $g; do kill -KILL "-$p"; done
 [ $# = 0 ] || rm -rf "$@"`;
 
-let input: Socket | null = null;
+let guardStdin: Socket | null = null;
 
 function sendToGuard(line: string): void {
-  if (input === null) {
+  if (guardStdin === null) {
     // The shell runs in its own session, so that neither Ctrl+C nor a closed terminal ends it early.
-    const guard = spawn('/bin/sh', ['-c', script, 'sh'], {
+    const guard = spawn('/bin/sh', ['-c', cleanupScript, 'sh'], {
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
       cwd: '/',
     });
-    input = guard.stdin as Socket;
+    guardStdin = guard.stdin as Socket;
     // Errors are ignored because everything works without the shell, though kill -9 may then leave things behind.
-    for (const one of [guard, input]) one.on('error', () => {}).unref();
+    for (const one of [guard, guardStdin]) one.on('error', () => {}).unref();
   }
-  input.write(`${line}\n`);
+  guardStdin.write(`${line}\n`);
 }
 
 /**
  * Makes the child's process group end when we do, even if we are killed. Call the returned function once the child has
  * exited.
  */
-export function guardGroup(pid: number | undefined): () => void {
+export function killGroupOnExit(pid: number | undefined): () => void {
   if (pid === undefined) return () => {};
   sendToGuard(`+${pid}`);
   return () => sendToGuard(`-${pid}`);
@@ -53,4 +53,4 @@ export function guardGroup(pid: number | undefined): () => void {
  * Makes sure that a private directory is deleted when we exit, even if we are killed. `folder` must be an absolute
  * path.
  */
-export const guardFolder = (folder: string): void => sendToGuard(folder);
+export const removeFolderOnExit = (folder: string): void => sendToGuard(folder);

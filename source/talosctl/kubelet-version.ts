@@ -1,33 +1,40 @@
 import type { Container, ImageName } from '../domain/tabs/containers.ts';
-import { readKubernetesVersion, versionOfImage } from './parse/resources.ts';
+import { parseImageVersion, readKubernetesVersion } from './parse/resources.ts';
 import { parseContainerRows, parseImages } from './parsers.ts';
-import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
+import {
+  mergeReadings,
+  proxiedReader,
+  type Reader,
+  type Reading,
+  type RequestOptions,
+  resourceReader,
+} from './reading.ts';
 
-type Read = <T>(reader: Reader<T>, nodes: readonly string[], via: Via) => Promise<Reading<T>>;
+type ReadFunction = <T>(reader: Reader<T>, nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>;
 
-const specReader = resource('kubeletspec', readKubernetesVersion);
+const kubeletSpecReader = resourceReader('kubeletspec', readKubernetesVersion);
 
 /** This resource exists only in Talos 1.14 and newer, and every role may read it. */
-const statusReader = resource('kubeletstatus', readKubernetesVersion);
+const kubeletStatusReader = resourceReader('kubeletstatus', readKubernetesVersion);
 
-const containersReader = proxied(['containers'], parseContainerRows);
-const imagesReader = proxied(['image', 'list', '--namespace', 'system'], parseImages);
+const containersReader = proxiedReader(['containers'], parseContainerRows);
+const imagesReader = proxiedReader(['image', 'list', '--namespace', 'system'], parseImages);
 
 /**
  * The image is often listed by digest, because Talos gives it several names. The result is empty if the kubelet is not
  * listed: on real machines it runs beside the Kubernetes containers, and neither it nor etcd appears.
  */
-const kubeletImage = (containers: readonly Container[]): string =>
+const findKubeletImage = (containers: readonly Container[]): string =>
   containers.find(({ id }) => id === 'kubelet')?.image ?? '';
 
 const extractDigest = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
 
 /** If the running `image` is unknown, all kubelet images must have one version. Talos removes unused ones. */
-function versionIn(images: readonly ImageName[], image: string): string | null {
+function findVersionInImages(images: readonly ImageName[], image: string): string | null {
   const own = images.filter((one) =>
     image === '' ? /\/kubelet:/.test(one.name) : one.digest === extractDigest(image),
   );
-  const versions = new Set(own.flatMap(({ name }) => versionOfImage(name) ?? []));
+  const versions = new Set(own.flatMap(({ name }) => parseImageVersion(name) ?? []));
   return versions.size === 1 ? ([...versions][0] ?? null) : null;
 }
 
@@ -39,20 +46,24 @@ function mapReading<T, U>(reading: Reading<T>, change: (value: T, node: string) 
 }
 
 /** These nodes denied the role access, or their Talos does not know the resource. */
-const refusedBy = <T>({ errors }: Reading<T>): readonly string[] =>
+const listRefusingNodes = <T>({ errors }: Reading<T>): readonly string[] =>
   [...errors].flatMap(([node, { kind }]) => (kind === 'permission' || kind === 'unimplemented' ? [node] : []));
 
-async function readRunningVersion(read: Read, nodes: readonly string[], via: Via): Promise<Reading<string | null>> {
-  const running = mapReading(await read(containersReader, nodes, via), kubeletImage);
-  const versions = mapReading(running, versionOfImage);
+async function readRunningVersion(
+  read: ReadFunction,
+  nodes: readonly string[],
+  via: RequestOptions,
+): Promise<Reading<string | null>> {
+  const running = mapReading(await read(containersReader, nodes, via), findKubeletImage);
+  const versions = mapReading(running, parseImageVersion);
   const unnamed = [...versions.values].flatMap(([node, version]) => (version === null ? [node] : []));
   const getImage = (node: string): string => running.values.get(node) ?? '';
-  const wanted = unnamed.filter((node) => getImage(node) === '' || extractDigest(getImage(node)) !== '');
-  if (wanted.length === 0) return versions;
-  const images = await read(imagesReader, wanted, via);
-  return merge(
+  const unresolved = unnamed.filter((node) => getImage(node) === '' || extractDigest(getImage(node)) !== '');
+  if (unresolved.length === 0) return versions;
+  const images = await read(imagesReader, unresolved, via);
+  return mergeReadings(
     versions,
-    mapReading(images, (names, node) => versionIn(names, getImage(node))),
+    mapReading(images, (names, node) => findVersionInImages(names, getImage(node))),
   );
 }
 
@@ -61,14 +72,14 @@ async function readRunningVersion(read: Read, nodes: readonly string[], via: Via
  * kubelet's spec, so other roles get the running version instead.
  */
 export async function readKubeletVersion(
-  read: Read,
+  read: ReadFunction,
   nodes: readonly string[],
-  via: Via,
+  via: RequestOptions,
 ): Promise<Reading<string | null>> {
-  const ofSpec = await read(specReader, nodes, via);
-  const refused = refusedBy(ofSpec);
-  if (refused.length === 0) return ofSpec;
-  const ofStatus = merge(ofSpec, await read(statusReader, refused, via));
-  const others = refusedBy(ofStatus);
-  return others.length === 0 ? ofStatus : merge(ofStatus, await readRunningVersion(read, others, via));
+  const fromSpec = await read(kubeletSpecReader, nodes, via);
+  const refused = listRefusingNodes(fromSpec);
+  if (refused.length === 0) return fromSpec;
+  const fromStatus = mergeReadings(fromSpec, await read(kubeletStatusReader, refused, via));
+  const others = listRefusingNodes(fromStatus);
+  return others.length === 0 ? fromStatus : mergeReadings(fromStatus, await readRunningVersion(read, others, via));
 }

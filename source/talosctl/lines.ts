@@ -9,12 +9,12 @@ export interface LineSplitter {
 
 export function createLineSplitter(): LineSplitter {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  let open = '';
+  let partial = '';
   return {
     push(chunk) {
       const lines = decoder.decode(chunk, { stream: true }).split('\n');
-      lines[0] = open + (lines[0] ?? '');
-      open = (lines.pop() ?? '').slice(0, maxLineLength);
+      lines[0] = partial + (lines[0] ?? '');
+      partial = (lines.pop() ?? '').slice(0, maxLineLength);
       return lines.map((line) => line.slice(0, maxLineLength).replace(/\r$/, ''));
     },
   };

@@ -6,22 +6,22 @@ import { extensionsIn, schematicText } from '../domain/deploy/extensions.ts';
 import { type BareMachine, type BootedImage, guessArchitecture, type UnreadPart } from '../domain/deploy/machine.ts';
 import { viewDisks } from '../domain/disks.ts';
 import type { WithoutCredentials } from '../domain/machine.ts';
-import { type ActionEnd, toActionOutcome } from './action-client.ts';
-import type { RunProgram } from './child.ts';
-import type { Program } from './commands.ts';
-import { classify, isOtherService } from './failures.ts';
-import { readCards } from './parse/hardware.ts';
+import { type ActionOutcome, toActionOutcome } from './action-client.ts';
+import type { ProgramRunner } from './child.ts';
+import type { TalosctlExecutable } from './commands.ts';
+import { classifyFailure, isNonTalosServerError } from './failures.ts';
+import { readPciDevices } from './parse/hardware.ts';
 import { quoteOutput } from './parse/not-understood.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
-import { type Reader, resource } from './reading.ts';
+import { type Reader, resourceReader } from './reading.ts';
 import type { CallResult } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
 /** This is ample, because a reachable machine responds within milliseconds. */
-const timeoutMs = 10_000;
+const readTimeoutMs = 10_000;
 /** This is longer because talosctl waits until the machine has validated the configuration. */
-const applyMs = 60_000;
+const applyTimeoutMs = 60_000;
 
 /** Talks to machines in maintenance mode. They have no secrets yet, so no client certificate is needed. */
 export interface MaintenanceClient {
@@ -31,7 +31,7 @@ export interface MaintenanceClient {
    * Sends a machine its configuration, upon which it installs Talos and restarts. `file` must be private, because it
    * holds every secret of the cluster. `fingerprint` identifies the only certificate that it may be sent to.
    */
-  configure(address: string, file: string, fingerprint: string | null, signal: AbortSignal): Promise<ActionEnd>;
+  configure(address: string, file: string, fingerprint: string | null, signal: AbortSignal): Promise<ActionOutcome>;
 }
 
 /** Infers the machine's state from how a command with `--insecure` ended. */
@@ -40,22 +40,22 @@ function classifyInsecureResponse({ failure, exitCode, stderr }: CallResult): Wi
   if (exitCode === 0) return 'answers';
   // A configured machine hangs up on a client without a certificate, often before the reason is read.
   if (/certificate required|write: broken pipe/.test(stderr)) return 'configured';
-  if (isOtherService(stderr)) return 'occupied';
-  const { kind, connection } = classify(stderr);
+  if (isNonTalosServerError(stderr)) return 'occupied';
+  const { kind, connection } = classifyFailure(stderr);
   if (kind === 'unimplemented') return 'too old';
   // A machine drops connections while it starts.
   if (kind === 'refused' || (connection && /preface|http2|EOF/.test(stderr))) return 'refused';
   return 'silent';
 }
 
-const version = /^Server:[\s\S]*?^\s+Tag:\s+(\S+)[\s\S]*?^\s+OS\/Arch:\s+\w+\/(\w+)/m;
+const serverVersionPattern = /^Server:[\s\S]*?^\s+Tag:\s+(\S+)[\s\S]*?^\s+OS\/Arch:\s+\w+\/(\w+)/m;
 
-type Image = Omit<BootedImage, 'platform' | 'isSigned'>;
+type ImageDetails = Omit<BootedImage, 'platform' | 'isSigned'>;
 
-const noImage: Image = { schematic: null, contents: null, factory: null, extensions: [] };
+const unknownImage: ImageDetails = { schematic: null, contents: null, factory: null, extensions: [] };
 
 /** Reads `get extensionstatuses`. The empty schematic's text is known even if the machine omits it. */
-const readImage: ResourceReader<Image> = (all) => {
+const readImageDetails: ResourceReader<ImageDetails> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
   const empty = schematicText([]);
   const contents = reported ?? (resources.isMatchingSchematic(schematic, empty) ? empty : null);
@@ -67,22 +67,22 @@ const readImage: ResourceReader<Image> = (all) => {
   };
 };
 
-const readTag: ResourceReader<string> = (all) =>
-  z.object({ version: resources.text }).parse(resources.first(all).spec).version;
+const readTalosVersion: ResourceReader<string> = (all) =>
+  z.object({ version: resources.textSchema }).parse(resources.requireFirstResource(all).spec).version;
 
 const readPlatform: ResourceReader<string | null> = (all) =>
-  z.object({ platform: z.string().regex(/^[a-z][a-z\d-]*$/) }).parse(resources.first(all).spec).platform;
+  z.object({ platform: z.string().regex(/^[a-z][a-z\d-]*$/) }).parse(resources.requireFirstResource(all).spec).platform;
 
 /** Only Secure Boot images have a signing key, even if the firmware does not check it yet. */
-const readIsSigned: ResourceReader<boolean> = (all) => {
+const readSecureBootSigning: ResourceReader<boolean> = (all) => {
   const spec = z
     .object({ secureBoot: z.boolean(), pcrSigningKeyFingerprint: z.string().nullish() })
-    .parse(resources.first(all).spec);
+    .parse(resources.requireFirstResource(all).spec);
   return spec.secureBoot || Boolean(spec.pcrSigningKeyFingerprint);
 };
 
 /** The value is null if the machine lacks it, or refuses the read as older images sometimes do. */
-function partIn<T>(
+function parseOptionalValue<T>(
   response: CallResult,
   { parse }: Reader<T>,
   address: string,
@@ -99,7 +99,7 @@ function partIn<T>(
   return { value: values.get(address) ?? null };
 }
 
-const insecurely = (
+const buildInsecureArguments = (
   address: string,
   command: readonly string[],
   fingerprint: string | null = null,
@@ -111,8 +111,8 @@ const insecurely = (
   address,
 ];
 
-export function createMaintenanceClient(program: Program, run: RunProgram): MaintenanceClient {
-  const start = (args: readonly string[], signal: AbortSignal, limitMs = timeoutMs): Promise<CallResult> =>
+export function createMaintenanceClient(program: TalosctlExecutable, run: ProgramRunner): MaintenanceClient {
+  const start = (args: readonly string[], signal: AbortSignal, limitMs = readTimeoutMs): Promise<CallResult> =>
     run({
       file: program.file,
       arguments: [...program.leadingArguments, ...args],
@@ -124,48 +124,56 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
 
   return {
     async look(address, signal) {
-      return classifyInsecureResponse(await start(insecurely(address, ['get', 'machinestatus', '-o', 'json']), signal));
+      return classifyInsecureResponse(
+        await start(buildInsecureArguments(address, ['get', 'machinestatus', '-o', 'json']), signal),
+      );
     },
 
     async read(address, signal) {
       const unread: UnreadPart[] = [];
       /** Returns null if the machine lacks the value or the read fails. A failure is added to `unread`. */
       async function readValue<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
-        const result = partIn(await start(insecurely(address, reader.command), signal), reader, address);
+        const result = parseOptionalValue(
+          await start(buildInsecureArguments(address, reader.command), signal),
+          reader,
+          address,
+        );
         if ('value' in result) return result.value;
         unread.push({ part: name, problem: result.problem });
         return null;
       }
       const part = <T>(one: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> => one.reader([]);
 
-      const { stdout } = await start(insecurely(address, ['version']), signal);
-      const [, talos, architecture] = version.exec(stdout) ?? [];
+      const { stdout } = await start(buildInsecureArguments(address, ['version']), signal);
+      const [, talos, architecture] = serverVersionPattern.exec(stdout) ?? [];
       const disks = (await readValue('disks', part(diskParts.disks))) ?? [];
       const partitions = await readValue('partitions', part(diskParts.partitions));
       const processors = (await readValue('processors', part(overviewParts.processors))) ?? [];
       const modules = (await readValue('memory', part(overviewParts.memoryModules))) ?? [];
       const image =
-        (await readValue('extensions', resource('extensionstatuses', readImage, 'null-when-none'))) ?? noImage;
+        (await readValue('extensions', resourceReader('extensionstatuses', readImageDetails, 'null-when-none'))) ??
+        unknownImage;
       const system = await readValue('model', part(overviewParts.systemInformation));
       const routes = (await readValue('routes', part(networkParts.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
       return {
         address,
         // Up to 1.12, `version` is refused.
-        talos: talos ?? (await readValue('Talos version', resource('versions.runtime.talos.dev', readTag))),
+        talos:
+          talos ?? (await readValue('Talos version', resourceReader('versions.runtime.talos.dev', readTalosVersion))),
         architecture: architecture ?? guessArchitecture(processors, system, image.contents),
-        hostname: await readValue('host name', resource('hostname', resources.readHostname)),
+        hostname: await readValue('host name', resourceReader('hostname', resources.readHostname)),
         system,
         processors,
         memoryBytes: memory === 0 ? null : memory,
         disks: viewDisks({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
         links: (await readValue('links', part(networkParts.links))) ?? [],
         addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
-        cards: (await readValue('cards', resource('pcidevices', readCards, 'null-when-none'))) ?? [],
+        cards: (await readValue('cards', resourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
         image: {
           ...image,
-          platform: await readValue('platform', resource('platformmetadata', readPlatform)),
-          isSigned: await readValue('Secure Boot state', resource('securitystate', readIsSigned)),
+          platform: await readValue('platform', resourceReader('platformmetadata', readPlatform)),
+          isSigned: await readValue('Secure Boot state', resourceReader('securitystate', readSecureBootSigning)),
         },
         gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
         nameservers: (await readValue('name servers', part(networkParts.resolvers)))?.servers ?? [],
@@ -174,12 +182,14 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
     },
 
     configure: async (address, file, fingerprint, signal) =>
-      toActionOutcome(await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs)),
+      toActionOutcome(
+        await start(buildInsecureArguments(address, ['apply-config', '-f', file], fingerprint), signal, applyTimeoutMs),
+      ),
   };
 }
 
-const port = 50_000;
-const fingerprintMs = 5000;
+const talosApiPort = 50_000;
+const fingerprintTimeoutMs = 5000;
 
 /**
  * Reads the fingerprint that a machine's console shows in maintenance mode, which is the SHA-256 of its public key
@@ -200,12 +210,12 @@ export function readFingerprint(
       resolve(fingerprint);
     };
     const stop = (): void => end(null);
-    const timer = setTimeout(stop, fingerprintMs);
+    const timer = setTimeout(stop, fingerprintTimeoutMs);
     signal.addEventListener('abort', stop);
     const open = (through: Duplex | null): void => {
       // There is no CA to verify against yet, so the user compares the fingerprint instead.
       const options = { rejectUnauthorized: false, ALPNProtocols: ['h2'] };
-      socket = connect(through ? { ...options, socket: through } : { ...options, host, port });
+      socket = connect(through ? { ...options, socket: through } : { ...options, host, port: talosApiPort });
       socket.on('error', stop).on('secureConnect', () => {
         const key = socket?.getPeerX509Certificate()?.publicKey.export({ type: 'spki', format: 'der' });
         end(key ? createHash('sha256').update(key).digest('base64') : null);

@@ -1,7 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd, type Target } from './runner.ts';
+import {
+  type CallTarget,
+  cancelledFailure,
+  type RunnerCall,
+  type StreamResult,
+  type TalosctlRunner,
+  toTerminationFailure,
+} from './runner.ts';
 
 /*
  * Without a valid key, every talosctl deletes the key file, registers a new key with Omni, opens a browser and waits.
@@ -9,31 +16,31 @@ import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd, typ
  */
 
 /** This makes talosctl print the sign-in link instead of opening it. */
-export const withoutBrowser = { BROWSER: 'echo' } as const;
+export const noBrowserEnvironment = { BROWSER: 'echo' } as const;
 
-const signedOut = /^Could not authenticate: /m;
-const link = /^(?:Please visit this page to authenticate|Attempting to open URL): (\S+)\n/m;
-const confirmed = /^Public key \S+ is now registered /m;
+const signedOutPattern = /^Could not authenticate: /m;
+const signInLinkPattern = /^(?:Please visit this page to authenticate|Attempting to open URL): (\S+)\n/m;
+const keyRegisteredPattern = /^Public key \S+ is now registered /m;
 
 /** Other calls must not wait long for a sign-in call that prints nothing. */
-const patienceMs = 30_000;
+const signInTimeoutMs = 30_000;
 
-type Limited = Target & Pick<Call, 'timeoutMs' | 'signal'>;
+type TimedCall = CallTarget & Pick<RunnerCall, 'timeoutMs' | 'signal'>;
 
-const signInFailure = (url: string): Failure => ({
+const createSignInFailure = (url: string): Failure => ({
   kind: 'configuration',
   message: 'you are not signed in to Omni',
   hint: `sign in at ${sanitizeLine(url)}`,
 });
 
-const refusal = (failure: Failure): StreamEnd => ({ stderr: '', exitCode: null, durationMs: 0, failure });
+const toFailedStreamEnd = (failure: Failure): StreamResult => ({ stderr: '', exitCode: null, durationMs: 0, failure });
 
-function givenUp(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
+function waitForTimeoutOrAbort(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(failureOfEnding('timeout', timeoutMs)), timeoutMs);
+    const timer = setTimeout(() => resolve(toTerminationFailure('timeout', timeoutMs)), timeoutMs);
     const cancel = (): void => {
       clearTimeout(timer);
-      resolve(cancelled);
+      resolve(cancelledFailure);
     };
     if (signal.aborted) cancel();
     else signal.addEventListener('abort', cancel, { once: true });
@@ -44,52 +51,52 @@ function givenUp(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
  * Lets only one talosctl sign in to Omni. While it waits for the user, all other calls fail with its link, because they
  * would replace its key. After a key expires, `settleMs` lets the calls in progress finish replacing it.
  */
-export function omniRunner(runner: Runner, settleMs = 2000): Runner {
+export function createOmniRunner(runner: TalosctlRunner, settleMs = 2000): TalosctlRunner {
   /** This resolves to null if calls may start. It is undefined before the first attempt and after a failure. */
   let access: Promise<Failure | null> | undefined;
 
-  function signIn({ endpoint, nodes }: Target): Promise<Failure | null> {
+  function signIn({ endpoint, nodes }: CallTarget): Promise<Failure | null> {
     const { promise, resolve } = Promise.withResolvers<Failure | null>();
     const abort = new AbortController();
     // The timeout is cancelled once the link appears, because the user may take long to sign in.
-    const timer = setTimeout(() => abort.abort(), patienceMs).unref();
+    const timer = setTimeout(() => abort.abort(), signInTimeoutMs).unref();
     let stderr = '';
     const onErrors = (text: string): void => {
       stderr += text;
-      const url = link.exec(stderr)?.[1];
+      const url = signInLinkPattern.exec(stderr)?.[1];
       if (url === undefined) return;
       clearTimeout(timer);
-      resolve(signInFailure(url));
+      resolve(createSignInFailure(url));
     };
     const call = { command: ['version'], endpoint, nodes: nodes.slice(0, 1), signal: abort.signal };
-    const ended = (end: StreamEnd): void => {
+    const ended = (end: StreamResult): void => {
       clearTimeout(timer);
-      const isSignedIn = end.failure === null && (!signedOut.test(stderr) || confirmed.test(stderr));
+      const isSignedIn = end.failure === null && (!signedOutPattern.test(stderr) || keyRegisteredPattern.test(stderr));
       access = isSignedIn ? Promise.resolve(null) : undefined;
       // Other failures, such as an unreachable Omni, are left for each call to report itself.
-      resolve(abort.signal.aborted ? failureOfEnding('timeout', patienceMs) : null);
+      resolve(abort.signal.aborted ? toTerminationFailure('timeout', signInTimeoutMs) : null);
     };
     // If the runner refuses this call, it will also refuse the real call, which reports the reason.
-    runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(refusal(cancelled)));
+    runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(toFailedStreamEnd(cancelledFailure)));
     return promise;
   }
 
-  async function findAccessBlocker(call: Limited): Promise<Failure | null> {
+  async function findAccessBlocker(call: TimedCall): Promise<Failure | null> {
     const { endpoint, timeoutMs, signal } = call;
     if (endpoint === null) return null;
     access ??= signIn(call);
     const done = new AbortController();
-    const wanted = AbortSignal.any([done.signal, ...(signal ? [signal] : [])]);
-    return Promise.race([access, givenUp(timeoutMs, wanted)]).finally(() => done.abort());
+    const combinedSignal = AbortSignal.any([done.signal, ...(signal ? [signal] : [])]);
+    return Promise.race([access, waitForTimeoutOrAbort(timeoutMs, combinedSignal)]).finally(() => done.abort());
   }
 
   /** Runs a call once signed in. If the key turns out to have expired, one talosctl signs in again. */
-  async function guarded<T extends StreamEnd>(call: Limited, start: () => Promise<T>): Promise<T | Failure> {
+  async function runSignedIn<T extends StreamResult>(call: TimedCall, start: () => Promise<T>): Promise<T | Failure> {
     const blocker = await findAccessBlocker(call);
     if (blocker !== null) return blocker;
     const used = access;
     const end = await start();
-    if (!link.test(end.stderr) || confirmed.test(end.stderr)) return end;
+    if (!signInLinkPattern.test(end.stderr) || keyRegisteredPattern.test(end.stderr)) return end;
     if (access === used) access = delay(settleMs, null, { ref: false }).then(() => signIn(call));
     return (await findAccessBlocker(call)) ?? end;
   }
@@ -97,8 +104,8 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
   return {
     ...runner,
     async run(call) {
-      const end = await guarded(call, () => runner.run(call));
-      return 'kind' in end ? { ...refusal(end), stdout: '' } : end;
+      const end = await runSignedIn(call, () => runner.run(call));
+      return 'kind' in end ? { ...toFailedStreamEnd(end), stdout: '' } : end;
     },
     async follow(call) {
       // A stream has no timeout, so it must be aborted or it would wait on a link that nobody sees.
@@ -106,13 +113,13 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
       let stderr = '';
       const onErrors = (text: string): void => {
         stderr = (stderr + text).slice(-4096);
-        if (link.test(stderr)) expired.abort();
+        if (signInLinkPattern.test(stderr)) expired.abort();
         else call.onErrors?.(text);
       };
       const signal = AbortSignal.any([call.signal, expired.signal]);
-      const limited = { ...call, timeoutMs: patienceMs };
-      const end = await guarded(limited, () => runner.follow({ ...call, signal, onErrors }));
-      return 'kind' in end ? refusal(end) : end;
+      const limited = { ...call, timeoutMs: signInTimeoutMs };
+      const end = await runSignedIn(limited, () => runner.follow({ ...call, signal, onErrors }));
+      return 'kind' in end ? toFailedStreamEnd(end) : end;
     },
   };
 }

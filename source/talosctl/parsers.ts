@@ -10,24 +10,24 @@ import type { Process } from '../domain/tabs/processes.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import {
   type ContainerName,
-  readContainer,
-  readContainerRow,
-  readContainerUse,
-  readImage,
+  parseContainerName,
+  parseContainerRow,
+  parseContainerStatsRow,
+  parseImageRow,
 } from './parse/containers.ts';
-import { type DiskTable, findEphemeralSpace, readDiskRow, readMount } from './parse/disks.ts';
-import { readEtcdMember, readEtcdStatus } from './parse/etcd.ts';
-import { readMemory, readTimeCheck } from './parse/hardware.ts';
-import { readJsonStream } from './parse/json-stream.ts';
-import { readConnection } from './parse/network.ts';
+import { type DiskTable, findEphemeralSpace, parseDiskRow, parseMountRow } from './parse/disks.ts';
+import { parseEtcdMemberRow, parseEtcdStatusRow } from './parse/etcd.ts';
+import { parseMemoryRow, parseTimeCheckRow } from './parse/hardware.ts';
+import { parseJsonStream } from './parse/json-stream.ts';
+import { parseNetstatRow } from './parse/network.ts';
 import { quoteOutput } from './parse/not-understood.ts';
-import { readProcess } from './parse/processes.ts';
-import { asResource, type ResourceReader } from './parse/resources.ts';
-import { readService, withWholeMessages } from './parse/services.ts';
-import { type Row, readTable } from './parse/table.ts';
-import { readVersion } from './parse/version.ts';
+import { parseProcessRow } from './parse/processes.ts';
+import { parseResource, type ResourceReader } from './parse/resources.ts';
+import { joinMultilineMessages, parseServiceRow } from './parse/services.ts';
+import { parseTalosctlTable, type TalosctlRow } from './parse/table.ts';
+import { parseVersionObject } from './parse/version.ts';
 
-export interface Parsed<T> {
+export interface ParsedOutput<T> {
   readonly values: ReadonlyMap<string, T>;
   /** Maps each node whose part of the output could not be parsed to the reason. */
   readonly unreadable: ReadonlyMap<string, string>;
@@ -42,25 +42,25 @@ export interface Parsed<T> {
  * node named on standard error, whose empty output therefore does not mean "none". `now` is the time of reading in ms
  * since the epoch, because some values are ages.
  */
-export type Parser<T> = (
+export type OutputParser<T> = (
   stdout: string,
   requested: readonly string[],
-  answered: (node: string) => boolean,
+  hasResponded: (node: string) => boolean,
   now: number,
-) => Parsed<T>;
+) => ParsedOutput<T>;
 
 /**
  * With a single requested node, all output belongs to it whatever name it gives. A worker that is its own endpoint
  * names its peer's address, or nothing (docs/dev/talos.md, "Reading").
  */
-function ownership(requested: readonly string[]): (named: string | null | undefined) => string | null {
+function createOwnerResolver(requested: readonly string[]): (named: string | null | undefined) => string | null {
   const [only, second] = requested;
   if (only !== undefined && second === undefined) return () => only;
   const nodes = new Set(requested);
   return (named) => (named && nodes.has(named) ? named : null);
 }
 
-function reason(error: unknown): string {
+function describeParseError(error: unknown): string {
   if (error instanceof z.ZodError) {
     const [issue] = error.issues;
     return sanitizeLine(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'unexpected'}`);
@@ -68,19 +68,19 @@ function reason(error: unknown): string {
   return error instanceof Error ? sanitizeMessage(error.message) : 'unexpected response';
 }
 
-interface Sorted<R> {
+interface GroupedByNode<R> {
   readonly byNode: ReadonlyMap<string, readonly R[]>;
   readonly unnamed: boolean;
   readonly garbage: boolean;
 }
 
 /** Each entry is a parsed value with the node that it names, or null if it could not be parsed. */
-export function sortByNode<R>(
+export function groupByNode<R>(
   entries: readonly ({ readonly node: string | null | undefined; readonly value: R } | null)[],
   requested: readonly string[],
-): Sorted<R> {
+): GroupedByNode<R> {
   const byNode = new Map<string, R[]>();
-  const findOwner = ownership(requested);
+  const findOwner = createOwnerResolver(requested);
   let unnamed = false;
   let garbage = false;
   for (const entry of entries) {
@@ -100,41 +100,45 @@ export function sortByNode<R>(
  * Parses `get TYPE -o json`. `absent` says whether a responding node may lack the resource, as a worker lacks
  * `etcdmember` without any error. Its value is then what `read` returns for an empty list.
  */
-export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-none' | 'required'): Parser<T> {
-  return (stdout, requested, answered) => {
-    const stream = readJsonStream(stdout);
+export function createResourceParser<T>(
+  read: ResourceReader<T>,
+  absent: 'null-when-none' | 'required',
+): OutputParser<T> {
+  return (stdout, requested, hasResponded) => {
+    const stream = parseJsonStream(stdout);
     const entries = stream.objects.map((object) => {
-      const resource = asResource(object);
+      const resource = parseResource(object);
       return resource && { node: resource.node, value: resource };
     });
-    const sorted = sortByNode(entries, requested);
-    const garbage = sorted.garbage || stream.broken;
-    const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && answered(node);
+    const grouped = groupByNode(entries, requested);
+    const garbage = grouped.garbage || stream.broken;
+    const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && hasResponded(node);
     // If a node may have any number of resources, the node at which the output broke off may be incomplete.
-    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(requested)(entries.at(-1)?.node) : null;
+    const cutOff =
+      absent === 'null-when-none' && stream.broken ? createOwnerResolver(requested)(entries.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
     for (const node of requested) {
-      const resources = sorted.byNode.get(node);
+      const resources = grouped.byNode.get(node);
       if (node === cutOff || (!resources && !mayBeAbsent(node))) continue;
       try {
         values.set(node, read(resources ?? []));
       } catch (error) {
-        unreadable.set(node, reason(error));
+        unreadable.set(node, describeParseError(error));
       }
     }
-    return { values, unreadable, unnamed: sorted.unnamed, garbage };
+    return { values, unreadable, unnamed: grouped.unnamed, garbage };
   };
 }
 
 /** A line that does not start with a node continues the cell above, and does not count as a bad row. */
-function withUnreadableRows(
-  rows: readonly Row[],
+function findNodesWithBadRows(
+  rows: readonly TalosctlRow[],
   entries: readonly unknown[],
   requested: readonly string[],
 ): Map<string, string> {
   const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (entries[at] && NODE) || [])]);
-  const findOwner = ownership(requested);
+  const findOwner = createOwnerResolver(requested);
   return new Map(
     rows.flatMap((row, at) => {
       const owner = !entries[at] && named.has(row.NODE ?? '') && findOwner(row.NODE);
@@ -144,29 +148,29 @@ function withUnreadableRows(
 }
 
 /** A node with an unreadable row gets no value, because an incomplete list would look complete. */
-function tableParser<R, T>(
+function createTableParser<R, T>(
   firstColumns: readonly string[],
-  readRow: (row: Row, now: number) => R | null,
+  readRow: (row: TalosctlRow, now: number) => R | null,
   combine: (rows: readonly R[]) => T,
-): Parser<T> {
+): OutputParser<T> {
   return (stdout, requested, _answered, now) => {
-    const rows = readTable(stdout, ['NODE', ...firstColumns]);
+    const rows = parseTalosctlTable(stdout, ['NODE', ...firstColumns]);
     const entries = (rows ?? []).map((row) => {
       const value = readRow(row, now);
       return value && { node: row.NODE, value };
     });
-    const { byNode, unnamed, garbage } = sortByNode(entries, requested);
+    const { byNode, unnamed, garbage } = groupByNode(entries, requested);
     // If the output is cut off within a line, that line's node may be missing further rows.
     const isWhole = stdout === '' || stdout.endsWith('\n');
-    const cutOff = isWhole ? null : ownership(requested)(rows?.at(-1)?.NODE);
-    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), entries, requested);
+    const cutOff = isWhole ? null : createOwnerResolver(requested)(rows?.at(-1)?.NODE);
+    const unreadable = findNodesWithBadRows((rows ?? []).slice(0, isWhole ? undefined : -1), entries, requested);
     const whole = [...byNode].filter(([node]) => node !== cutOff && !unreadable.has(node));
     const values = new Map<string, T>();
     for (const [node, list] of whole) {
       try {
         values.set(node, combine(list));
       } catch (error) {
-        unreadable.set(node, reason(error));
+        unreadable.set(node, describeParseError(error));
       }
     }
     const isNoTable = rows === null && stdout.trim() !== '';
@@ -178,16 +182,18 @@ function tableParser<R, T>(
  * Parses a table that may be empty, so a responding node without rows has an empty list. Some empty tables are printed
  * without their header.
  */
-function listParser<R, T>(
+function createListParser<R, T>(
   firstColumns: readonly string[],
-  readRow: (row: Row, now: number) => R | null,
+  readRow: (row: TalosctlRow, now: number) => R | null,
   combine: (rows: readonly R[]) => T,
-): Parser<T> {
-  const parse = tableParser(firstColumns, readRow, combine);
-  return (stdout, requested, answered, now) => {
-    const parsed = parse(stdout, requested, answered, now);
+): OutputParser<T> {
+  const parse = createTableParser(firstColumns, readRow, combine);
+  return (stdout, requested, hasResponded, now) => {
+    const parsed = parse(stdout, requested, hasResponded, now);
     if (parsed.garbage || parsed.unnamed) return parsed;
-    const none = requested.filter((node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && answered(node));
+    const none = requested.filter(
+      (node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && hasResponded(node),
+    );
     return {
       ...parsed,
       values: new Map([...parsed.values, ...none.map((node) => [node, combine([])] as const)]),
@@ -195,85 +201,119 @@ function listParser<R, T>(
   };
 }
 
-function only<R>(rows: readonly R[]): R {
+function requireFirstRow<R>(rows: readonly R[]): R {
   const [row] = rows;
   if (row === undefined) throw new Error('no row');
   return row;
 }
 
-const parseServiceTable = tableParser(['SERVICE'], readService, (rows) => rows);
-export const parseServices: Parser<readonly Service[]> = (stdout, ...rest) =>
-  parseServiceTable(withWholeMessages(stdout), ...rest);
-export const parseEtcdStatus: Parser<EtcdStatus> = tableParser(['MEMBER'], readEtcdStatus, only);
-export const parseEtcdMembers: Parser<readonly EtcdMember[]> = tableParser(['ID'], readEtcdMember, (rows) => rows);
-export const parseMemory: Parser<Memory> = tableParser(['TOTAL'], readMemory, only);
+const parseServiceTable = createTableParser(['SERVICE'], parseServiceRow, (rows) => rows);
+export const parseServices: OutputParser<readonly Service[]> = (stdout, ...rest) =>
+  parseServiceTable(joinMultilineMessages(stdout), ...rest);
+export const parseEtcdStatus: OutputParser<EtcdStatus> = createTableParser(
+  ['MEMBER'],
+  parseEtcdStatusRow,
+  requireFirstRow,
+);
+export const parseEtcdMembers: OutputParser<readonly EtcdMember[]> = createTableParser(
+  ['ID'],
+  parseEtcdMemberRow,
+  (rows) => rows,
+);
+export const parseMemory: OutputParser<Memory> = createTableParser(['TOTAL'], parseMemoryRow, requireFirstRow);
 
-export const parseTimeCheck: Parser<TimeCheck> = tableParser(['NTP-SERVER'], readTimeCheck, only);
+export const parseTimeCheck: OutputParser<TimeCheck> = createTableParser(
+  ['NTP-SERVER'],
+  parseTimeCheckRow,
+  requireFirstRow,
+);
 
 /** Parses `containers -k` for one node, leaving out the sandboxes (pods). */
-export const parseContainers: Parser<readonly ContainerName[]> = listParser(['NAMESPACE'], readContainer, (rows) =>
-  rows.flatMap((row) => (row === 'no container' ? [] : [row])),
+export const parseContainers: OutputParser<readonly ContainerName[]> = createListParser(
+  ['NAMESPACE'],
+  parseContainerName,
+  (rows) => rows.flatMap((row) => (row === 'no container' ? [] : [row])),
 );
 
 /** Parses `processes` for one node. It is the only talosctl table with columns just two spaces apart. */
-export const parseProcesses: Parser<readonly Process[]> = listParser(['PID'], readProcess, (rows) => rows);
+export const parseProcesses: OutputParser<readonly Process[]> = createListParser(
+  ['PID'],
+  parseProcessRow,
+  (rows) => rows,
+);
 
 /** Parses `netstat`, with or without `--programs`. */
-export const parseConnections: Parser<readonly Connection[]> = listParser(['Proto'], readConnection, (rows) => rows);
+export const parseConnections: OutputParser<readonly Connection[]> = createListParser(
+  ['Proto'],
+  parseNetstatRow,
+  (rows) => rows,
+);
 
 /** Parses every row of `containers [-k]`, including the pods. */
-export const parseContainerRows: Parser<readonly Container[]> = listParser(
+export const parseContainerRows: OutputParser<readonly Container[]> = createListParser(
   ['NAMESPACE'],
-  readContainerRow,
+  parseContainerRow,
   (rows) => rows,
 );
 
 /** Parses `stats [-k]`. */
-export const parseContainerUses: Parser<readonly ContainerUse[]> = listParser(
+export const parseContainerStats: OutputParser<readonly ContainerUse[]> = createListParser(
   ['NAMESPACE'],
-  readContainerUse,
+  parseContainerStatsRow,
   (rows) => rows,
 );
 
 /** Parses `image list`, with or without the LABELS column. */
-export const parseImages: Parser<readonly ImageName[]> = listParser(['IMAGE'], readImage, (rows) => rows);
+export const parseImages: OutputParser<readonly ImageName[]> = createListParser(
+  ['IMAGE'],
+  parseImageRow,
+  (rows) => rows,
+);
 
 /** Returns only the names from `image list`, such as "ghcr.io/siderolabs/installer:v1.9.5". */
-export const parseImageNames: Parser<readonly string[]> = listParser(['IMAGE'], readImage, (rows) =>
+export const parseImageNames: OutputParser<readonly string[]> = createListParser(['IMAGE'], parseImageRow, (rows) =>
   rows.map(({ name }) => name),
 );
 
-export const parseMounts: Parser<readonly Mount[]> = listParser(['FILESYSTEM'], readMount, (rows) => rows);
+export const parseMounts: OutputParser<readonly Mount[]> = createListParser(
+  ['FILESYSTEM'],
+  parseMountRow,
+  (rows) => rows,
+);
 
 /** Parses the space on /var from `mounts`. The value is null if it is not mounted. */
-export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(['FILESYSTEM'], readMount, findEphemeralSpace);
+export const parseEphemeralSpace: OutputParser<EphemeralRoom | null> = createTableParser(
+  ['FILESYSTEM'],
+  parseMountRow,
+  findEphemeralSpace,
+);
 
 /** Parses `disks`, which exists in talosctl before 1.9. */
-export const parseDisks: Parser<DiskTable> = listParser(['DEV'], readDiskRow, (rows) => ({
+export const parseDisks: OutputParser<DiskTable> = createListParser(['DEV'], parseDiskRow, (rows) => ({
   disks: rows.map(({ disk }) => disk),
   systemDisk: rows.find(({ isSystem }) => isSystem)?.disk.id ?? null,
 }));
 
 /** Parses the raw output of a single node, as from `read` or `kubeconfig`. Empty output gives no value. */
-export function wholeText<T>(read: (text: string) => T): Parser<T> {
-  return (stdout, requested, answered) => {
-    const none: Parsed<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
+export function createWholeTextParser<T>(read: (text: string) => T): OutputParser<T> {
+  return (stdout, requested, hasResponded) => {
+    const none: ParsedOutput<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
     const [node] = requested;
-    if (node === undefined || stdout === '' || !answered(node)) return none;
+    if (node === undefined || stdout === '' || !hasResponded(node)) return none;
     try {
       return { ...none, values: new Map([[node, read(stdout)]]) };
     } catch (error) {
-      return { ...none, unreadable: new Map([[node, reason(error)]]) };
+      return { ...none, unreadable: new Map([[node, describeParseError(error)]]) };
     }
   };
 }
 
 /** Parses `version --json`, one object per node. 1.14 names no node, so identical objects apply to all. */
-export const parseVersion: Parser<VersionInfo> = (stdout, requested, answered) => {
-  const stream = readJsonStream(stdout);
-  const entries = stream.objects.map(readVersion);
-  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
-  const nodes = requested.filter(answered);
+export const parseVersion: OutputParser<VersionInfo> = (stdout, requested, hasResponded) => {
+  const stream = parseJsonStream(stdout);
+  const entries = stream.objects.map(parseVersionObject);
+  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
+  const nodes = requested.filter(hasResponded);
   const [first, ...others] = new Set(entries.map((entry) => JSON.stringify(entry)));
   const isSame = first !== undefined && others.length === 0 && entries.length === nodes.length && !stream.broken;
   const value = entries[0]?.value;
@@ -281,18 +321,18 @@ export const parseVersion: Parser<VersionInfo> = (stdout, requested, answered) =
   if (unnamed && isSame && value !== undefined) {
     return { values: new Map(nodes.map((node) => [node, value])), unreadable, unnamed: false, garbage };
   }
-  const values = new Map([...byNode].map(([node, list]) => [node, only(list)]));
+  const values = new Map([...byNode].map(([node, list]) => [node, requireFirstRow(list)]));
   return { values, unreadable, unnamed, garbage: garbage || stream.broken };
 };
 
 /** Parses plain `version` into one text per node. */
-export const parseVersionNames: Parser<string> = (stdout, requested) => {
+export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) => {
   const [, ...blocks] = stdout.split(/^\tNODE: +/m);
   const entries = blocks.map((block) => {
     const [node = '', ...lines] = block.trimEnd().split('\n');
     return { node: node.trim(), value: lines.join('\n') };
   });
-  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
-  const values = new Map([...byNode].map(([node, list]) => [node, only(list)]));
+  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
+  const values = new Map([...byNode].map(([node, list]) => [node, requireFirstRow(list)]));
   return { values, unreadable: new Map(), unnamed, garbage };
 };

@@ -4,13 +4,13 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { configurationFile } from '../domain/apply/change.ts';
-import { guardFolder } from './guard.ts';
+import { removeFolderOnExit } from './guard.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
-export const fileArgument = configurationFile;
+export const privateFileArgument = configurationFile;
 
 /** A kubeconfig takes only a few kB. */
-const limit = 1024 * 1024;
+const maxFileBytes = 1024 * 1024;
 const sizeCheckIntervalMs = 200;
 
 /** A file that a child process can write to. It is unlinked, so no other process can open it. */
@@ -24,12 +24,12 @@ interface PrivateFile {
 }
 
 /** Memory-backed folders come first, so that secrets stay off the disk if possible. */
-function privatePlaces(): readonly string[] {
+function listTempFolders(): readonly string[] {
   const runtime = process.env.XDG_RUNTIME_DIR;
   return [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), '/dev/shm', tmpdir()];
 }
 
-function openNameless(folder: string): number {
+function openUnlinkedFile(folder: string): number {
   const name = path.join(folder, `talos-tui-${randomUUID()}`);
   const descriptor = openSync(name, 'wx+', 0o600);
   try {
@@ -41,10 +41,10 @@ function openNameless(folder: string): number {
   return descriptor;
 }
 
-function openSomewhere(): number | null {
-  for (const folder of privatePlaces()) {
+function tryOpenUnlinkedFile(): number | null {
+  for (const folder of listTempFolders()) {
     try {
-      return openNameless(folder);
+      return openUnlinkedFile(folder);
     } catch {
       // The folder does not exist, or belongs to another user.
     }
@@ -64,7 +64,7 @@ interface PrivateInput {
  * @throws the file system's error if the text does not fit
  */
 export function openPrivateInput(text: string): PrivateInput | null {
-  const descriptor = openSomewhere();
+  const descriptor = tryOpenUnlinkedFile();
   if (descriptor === null) return null;
   const close = (): void => closeSync(descriptor);
   const bytes = Buffer.from(text);
@@ -80,18 +80,18 @@ export function openPrivateInput(text: string): PrivateInput | null {
 
 /** Opens an unlinked file for secret output that must go to a file. Returns null if no folder is writable. */
 export function openPrivateFile(): PrivateFile | null {
-  const descriptor = openSomewhere();
+  const descriptor = tryOpenUnlinkedFile();
   if (descriptor === null) return null;
   const overflow = new AbortController();
   const watch = setInterval(() => {
-    if (fstatSync(descriptor).size > limit) overflow.abort();
+    if (fstatSync(descriptor).size > maxFileBytes) overflow.abort();
   }, sizeCheckIntervalMs);
   return {
     descriptor,
     overflow: overflow.signal,
     read() {
       const { size } = fstatSync(descriptor);
-      if (size > limit) return null;
+      if (size > maxFileBytes) return null;
       const bytes = Buffer.alloc(size);
       return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, size, 0));
     },
@@ -102,12 +102,12 @@ export function openPrivateFile(): PrivateFile | null {
   };
 }
 
-async function makeFolder(): Promise<string> {
+async function createPrivateFolder(): Promise<string> {
   let lastError: unknown;
-  for (const place of privatePlaces()) {
+  for (const parent of listTempFolders()) {
     try {
       // Only the current user can access a folder that mkdtemp creates.
-      return await mkdtemp(path.join(place, 'talos-tui-'));
+      return await mkdtemp(path.join(parent, 'talos-tui-'));
     } catch (error) {
       lastError = error;
     }
@@ -119,9 +119,9 @@ async function makeFolder(): Promise<string> {
  * Runs `use` with a folder that only this user can read. It is removed afterwards, even if we are killed.
  * @throws the file system's error if the folder cannot be created, and whatever `use` throws
  */
-export async function inPrivateFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  const folder = await makeFolder();
-  guardFolder(folder);
+export async function withPrivateFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await createPrivateFolder();
+  removeFolderOnExit(folder);
   try {
     return await use(folder);
   } finally {
@@ -131,7 +131,7 @@ export async function inPrivateFolder<T>(use: (folder: string) => Promise<T>): P
 
 /** Writes a secret text to a file for talosctl to read, and removes the file after `use`. */
 export const withPrivateFile = <T>(name: string, text: string, use: (file: string) => Promise<T>): Promise<T> =>
-  inPrivateFolder(async (folder) => {
+  withPrivateFolder(async (folder) => {
     const file = path.join(folder, name);
     await writeFile(file, text, { mode: 0o600, flag: 'wx' });
     return use(file);

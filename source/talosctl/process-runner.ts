@@ -1,37 +1,37 @@
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type ChildOptions, collectText, type OwnedChild, startChild, watchOver } from './child.ts';
-import { buildArguments, type Identity, type Program } from './commands.ts';
-import { forShortCall, forStream } from './early-child.ts';
-import { guardGroup } from './guard.ts';
+import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child.ts';
+import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
+import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
+import { killGroupOnExit } from './guard.ts';
 import { openPrivateFile, openPrivateInput } from './private-file.ts';
 import {
-  type Call,
   type CallResult,
-  type Child,
-  cancelled,
-  type Ending,
-  failureOfEnding,
-  type Outcome,
-  outputLimit,
-  overLong,
-  type Runner,
+  type CallTarget,
+  type ChildExit,
+  cancelledFailure,
+  createStoppableRunner,
+  maxOutputChars,
+  maxStreamErrorChars,
+  outputLimitFailure,
+  type RunnerCall,
+  type RunningChild,
   type StreamCall,
-  type StreamEnd,
-  stoppableRunner,
-  streamErrorLimit,
-  type Target,
+  type StreamResult,
+  type TalosctlRunner,
+  type TerminationReason,
+  toTerminationFailure,
 } from './runner.ts';
 
-const noFile: Failure = {
+const noTempFolderFailure: Failure = {
   kind: 'unavailable',
   message: 'no directory where talosctl can write a file',
   hint: 'set XDG_RUNTIME_DIR or TMPDIR to a writable directory',
 };
 
-const notStarted: StreamEnd = { stderr: '', exitCode: null, durationMs: 0, failure: cancelled };
+const notStartedResult: StreamResult = { stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
 
-function missingFailure(program: Program): Failure {
+function toMissingProgramFailure(program: TalosctlExecutable): Failure {
   return {
     kind: 'talosctl-missing',
     message: sanitizeLine(`cannot start ${program.file}`),
@@ -39,18 +39,18 @@ function missingFailure(program: Program): Failure {
   };
 }
 
-type Ended = Pick<CallResult, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
+type ExitResult = Pick<CallResult, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
 
-const notStartable = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
+const spawnErrorCodes = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
 
 function findProcessFailure(
-  outcome: Outcome,
-  ending: Ending | null,
-  program: Program,
+  outcome: ChildExit,
+  ending: TerminationReason | null,
+  program: TalosctlExecutable,
   timeoutMs: number,
 ): Failure | null {
-  if (ending !== null) return failureOfEnding(ending, timeoutMs);
-  if (notStartable.includes(outcome.code ?? '')) return missingFailure(program);
+  if (ending !== null) return toTerminationFailure(ending, timeoutMs);
+  if (spawnErrorCodes.includes(outcome.code ?? '')) return toMissingProgramFailure(program);
   if (outcome.exitCode === null) {
     const reason = outcome.signal ? `killed by ${outcome.signal}` : (outcome.code ?? 'did not start');
     return { kind: 'other', message: `talosctl ${reason}`, hint: null };
@@ -59,7 +59,7 @@ function findProcessFailure(
 }
 
 /** Spawning blocks the event loop (20 ms on a busy machine). One spawn per turn lets key presses through. */
-function createTurns(): () => Promise<void> {
+function createSpawnThrottle(): () => Promise<void> {
   let hasStartedThisTurn = false;
   return async () => {
     while (hasStartedThisTurn) await new Promise<void>((resolve) => setImmediate(resolve));
@@ -74,34 +74,34 @@ function createTurns(): () => Promise<void> {
  * Starts talosctl with an argument array, never through a shell, and closes its stdin so that it cannot read our key
  * presses. Every child ends with this process (see `stop` and guard.ts).
  */
-export function createProcessRunner(program: Program, identity: Identity): Runner {
+export function createProcessRunner(program: TalosctlExecutable, identity: TalosctlIdentity): TalosctlRunner {
   const stopping = new AbortController();
-  const ownTurn = createTurns();
+  const waitForTurn = createSpawnThrottle();
 
   /** Runs one child until it ends. Returns null if the call was cancelled before the child started. */
-  async function own(
-    target: Target & { readonly command: readonly string[]; readonly signal?: AbortSignal },
+  async function runChild(
+    target: CallTarget & { readonly command: readonly string[]; readonly signal?: AbortSignal },
     timeoutMs: number,
-    listen: (child: Child, owned: OwnedChild) => void,
-    started: Partial<ChildOptions> = {},
-  ): Promise<Ended | null> {
-    const args = buildArguments(target.command, target, identity);
-    await ownTurn();
+    listen: (child: RunningChild, owned: ChildWatchdog) => void,
+    childOptions: Partial<ChildOptions> = {},
+  ): Promise<ExitResult | null> {
+    const args = buildTalosctlArguments(target.command, target, identity);
+    await waitForTurn();
     const startedAt = performance.now();
-    const wanted = AbortSignal.any(target.signal ? [stopping.signal, target.signal] : [stopping.signal]);
-    if (wanted.aborted) return null;
+    const abortSignal = AbortSignal.any(target.signal ? [stopping.signal, target.signal] : [stopping.signal]);
+    if (abortSignal.aborted) return null;
     const { file, leadingArguments, start } = program;
-    const environment = { ...started.environment, ...program.environment };
+    const environment = { ...childOptions.environment, ...program.environment };
     const child =
-      start && !started.descriptors?.length
+      start && !childOptions.descriptors?.length
         ? start(args)
-        : startChild(file, [...leadingArguments, ...args], { ...started, environment });
-    const forget = guardGroup(child.pid);
-    const owned = watchOver(child, timeoutMs, wanted);
+        : startChild(file, [...leadingArguments, ...args], { ...childOptions, environment });
+    const unguard = killGroupOnExit(child.pid);
+    const owned = startWatchdog(child, timeoutMs, abortSignal);
     listen(child, owned);
     const outcome = await child.ended;
     owned.done();
-    forget();
+    unguard();
     return {
       exitCode: owned.ending() === null ? outcome.exitCode : null,
       durationMs: performance.now() - startedAt,
@@ -111,35 +111,35 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
   }
 
   /** @param descriptors - files that the child inherits besides its standard streams */
-  async function collect(call: Call, descriptors: readonly number[] = []): Promise<CallResult> {
+  async function collect(call: RunnerCall, descriptors: readonly number[] = []): Promise<CallResult> {
     let stdout = (): string => '';
     let stderr = (): string => '';
-    const listen = (child: Child, owned: OwnedChild): void => {
+    const listen = (child: RunningChild, owned: ChildWatchdog): void => {
       const overflow = (): void => owned.end('output-limit');
-      stderr = collectText(child.stderr, outputLimit.stderr, overflow);
+      stderr = collectText(child.stderr, maxOutputChars.stderr, overflow);
       if (call.onOutput) child.stdout?.setEncoding('utf8').on('data', call.onOutput);
-      else stdout = collectText(child.stdout, outputLimit.stdout, overflow);
+      else stdout = collectText(child.stdout, maxOutputChars.stdout, overflow);
     };
-    const ended = await own(call, call.timeoutMs, listen, { environment: forShortCall, descriptors });
-    return { ...(ended ?? notStarted), stdout: stdout(), stderr: stderr() };
+    const ended = await runChild(call, call.timeoutMs, listen, { environment: shortCallEnvironment, descriptors });
+    return { ...(ended ?? notStartedResult), stdout: stdout(), stderr: stderr() };
   }
 
-  async function collectWithFile(call: Call): Promise<CallResult> {
+  async function collectWithFile(call: RunnerCall): Promise<CallResult> {
     const file = openPrivateFile();
-    if (file === null) return { ...notStarted, stdout: '', failure: noFile };
+    if (file === null) return { ...notStartedResult, stdout: '', failure: noTempFolderFailure };
     try {
       const signal = AbortSignal.any([file.overflow, ...(call.signal ? [call.signal] : [])]);
       const response = await collect({ ...call, signal }, [file.descriptor]);
       const text = file.read();
-      return text === null ? { ...response, failure: overLong } : { ...response, file: text };
+      return text === null ? { ...response, failure: outputLimitFailure } : { ...response, file: text };
     } finally {
       file.close();
     }
   }
 
-  async function collectWithInput(call: Call, text: string): Promise<CallResult> {
+  async function collectWithInput(call: RunnerCall, text: string): Promise<CallResult> {
     const input = openPrivateInput(text);
-    if (input === null) return { ...notStarted, stdout: '', failure: noFile };
+    if (input === null) return { ...notStartedResult, stdout: '', failure: noTempFolderFailure };
     try {
       return await collect(call, [input.descriptor]);
     } finally {
@@ -147,26 +147,26 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     }
   }
 
-  function run(call: Call): Promise<CallResult> {
+  function run(call: RunnerCall): Promise<CallResult> {
     if (call.input !== undefined) return collectWithInput(call, call.input);
     return call.file ? collectWithFile(call) : collect(call);
   }
 
-  async function follow(call: StreamCall): Promise<StreamEnd> {
+  async function follow(call: StreamCall): Promise<StreamResult> {
     let stderr = '';
-    const listen = (child: Child): void => {
+    const listen = (child: RunningChild): void => {
       // Each chunk is handled before the next is read, so talosctl waits and no output piles up here.
       child.stdout?.on('data', (chunk: Buffer) => {
         if (!call.signal.aborted) call.onBytes(chunk);
       });
       child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
-        stderr = (stderr + chunk).slice(-streamErrorLimit);
+        stderr = (stderr + chunk).slice(-maxStreamErrorChars);
         if (!call.signal.aborted) call.onErrors?.(chunk);
       });
     };
-    const ended = await own(call, Number.POSITIVE_INFINITY, listen, { environment: forStream });
-    return ended ? { ...ended, stderr } : notStarted;
+    const ended = await runChild(call, Number.POSITIVE_INFINITY, listen, { environment: streamEnvironment });
+    return ended ? { ...ended, stderr } : notStartedResult;
   }
 
-  return stoppableRunner({ run, follow }, stopping);
+  return createStoppableRunner({ run, follow }, stopping);
 }

@@ -1,6 +1,6 @@
 import type { Failure } from '../domain/failure.ts';
 import type { ResourceReader } from './parse/resources.ts';
-import { type Parser, resourceParser } from './parsers.ts';
+import { createResourceParser, type OutputParser } from './parsers.ts';
 
 export interface NodeFailure extends Failure {
   /** This is true if the node could not be reached. */
@@ -25,14 +25,14 @@ export interface Reading<T> {
   readonly durationMs: number;
 }
 
-export interface Via {
+export interface RequestOptions {
   readonly endpoint: string;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
 /** Combines readings of different nodes. If both cover a node, the second one wins. */
-export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
+export function mergeReadings<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
   return {
     values: new Map([...a.values, ...b.values]),
     errors: new Map([...a.errors].concat([...b.errors]).filter(([node]) => !b.values.has(node))),
@@ -43,30 +43,30 @@ export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
 }
 
 /**
- * A talosctl command and the parser of its output. With several nodes, a `proxied` command is one call that the
+ * A talosctl command and the parser of its output. With several nodes, a `proxiedReader` command is one call that the
  * endpoint forwards to all of them at once, so healthy nodes respond even if others fail. A `sequential` one (`get`)
  * queries them in turn and prints nothing if the first is down (docs/dev/talos.md, "Reading").
  */
 export interface Reader<T> {
   readonly command: readonly string[];
-  readonly fan: 'proxied' | 'sequential';
-  readonly parse: Parser<T>;
+  readonly fanOut: 'proxied' | 'sequential';
+  readonly parse: OutputParser<T>;
   /** If the output may name no node, nodes with the same value from this reader probably have the same output. */
-  readonly sameWhere?: Reader<string>;
+  readonly groupingReader?: Reader<string>;
 }
 
-export function resource<T>(
+export function resourceReader<T>(
   type: string,
   read: ResourceReader<T>,
   absent: 'null-when-none' | 'required' = 'required',
 ): Reader<T> {
   return {
     command: ['get', type, '-o', 'json'],
-    fan: 'sequential',
-    parse: resourceParser(read, absent),
+    fanOut: 'sequential',
+    parse: createResourceParser(read, absent),
   };
 }
 
-export function proxied<T>(command: readonly string[], parse: Parser<T>): Reader<T> {
-  return { command, fan: 'proxied', parse };
+export function proxiedReader<T>(command: readonly string[], parse: OutputParser<T>): Reader<T> {
+  return { command, fanOut: 'proxied', parse };
 }

@@ -1,10 +1,10 @@
 import { newTalosconfigCommand } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { attribute } from './attribute.ts';
+import { attributeResponse } from './attribute.ts';
 import { quoteOutput } from './parse/not-understood.ts';
-import { type Parser, wholeText } from './parsers.ts';
-import type { Reader, Reading, Via } from './reading.ts';
-import type { Call, CallResult, Runner } from './runner.ts';
+import { createWholeTextParser, type OutputParser } from './parsers.ts';
+import type { Reader, Reading, RequestOptions } from './reading.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
 export interface SavedSnapshot {
@@ -25,7 +25,7 @@ export interface SnapshotInfo {
  * Parses `etcd snapshot saved to "PATH" (65568 bytes)` and `snapshot info: hash c608b7a3, revision 1199, total keys
  * 201, total size 45056` (recorded with 1.6.4, 1.9.5 and 1.13.3).
  */
-function readSavedSnapshot(stdout: string): SavedSnapshot {
+function parseSavedSnapshot(stdout: string): SavedSnapshot {
   const bytes = /^etcd snapshot saved to .* \((\d{1,15}) bytes\)$/m.exec(stdout)?.[1];
   const told = /^snapshot info: hash (\w{1,64}), revision (\d{1,15}), total keys (\d{1,15})\b/m.exec(stdout);
   const [, hash = '', revision, keys] = told ?? [];
@@ -43,23 +43,23 @@ export interface SupportProblem {
 }
 
 /** Up to talosctl 1.6 the first heading goes to stdout, so stderr has only the table. */
-const headings = /^\s*(?:Processed with errors:|SOURCE\s{3,}ERROR)\s*$/;
-const ending = /^Support bundle is written to /;
+const errorTableHeadingPattern = /^\s*(?:Processed with errors:|SOURCE\s{3,}ERROR)\s*$/;
+const bundleWrittenPattern = /^Support bundle is written to /;
 
 /**
  * Since 1.14, talosctl prints Kubernetes access errors after its closing line and exits with 1. A worker has no
  * kubeconfig, so this error does not mean that its bundle is incomplete.
  */
-const ofWorker = /only available on control plane/;
+const controlPlaneOnlyPattern = /only available on control plane/;
 
 /** Returns whether talosctl finished the archive, even if it failed to collect some parts. */
-const isBundleWritten = (stderr: string): boolean => stderr.split('\n').some((line) => ending.test(line));
+const isBundleWritten = (stderr: string): boolean => stderr.split('\n').some((line) => bundleWrittenPattern.test(line));
 
-function problemsBelow(lines: readonly string[]): readonly SupportProblem[] {
-  const end = lines.findIndex((line) => ending.test(line));
+function parseTrailingProblems(lines: readonly string[]): readonly SupportProblem[] {
+  const end = lines.findIndex((line) => bundleWrittenPattern.test(line));
   const below = end < 0 ? [] : lines.slice(end + 1).map(sanitizeMessage);
   return below
-    .filter((line) => line.trim() !== '' && !ofWorker.test(line))
+    .filter((line) => line.trim() !== '' && !controlPlaneOnlyPattern.test(line))
     .map((message) => ({ source: 'cluster', message }));
 }
 
@@ -70,17 +70,17 @@ const maxProblems = 200;
  * (siderolabs/talos, cmd/talosctl/cmd/talos/support.go, `supportBundleErrors.print`). The continuation lines of a
  * message have an empty SOURCE.
  */
-export function readSupportProblems(stderr: string): readonly SupportProblem[] {
+export function parseSupportProblems(stderr: string): readonly SupportProblem[] {
   const lines = stderr.split('\n');
-  const below = problemsBelow(lines);
-  const start = lines.findIndex((line) => headings.test(line));
+  const below = parseTrailingProblems(lines);
+  const start = lines.findIndex((line) => errorTableHeadingPattern.test(line));
   if (start < 0 && !isBundleWritten(stderr) && stderr.trim() !== '') {
     return [{ source: 'talosctl', message: `unreadable output, starting with ${quoteOutput(stderr)}` }];
   }
   if (start < 0) return below;
   const problems: SupportProblem[] = [];
   for (const line of lines.slice(start + 1)) {
-    if (ending.test(line) || problems.length >= maxProblems) break;
+    if (bundleWrittenPattern.test(line) || problems.length >= maxProblems) break;
     const cells = line.trim().split(/\s{3,}/);
     const [source = '', ...rest] = cells.map(sanitizeMessage);
     const last = problems.at(-1);
@@ -100,11 +100,11 @@ interface SupportReport {
 /** The client methods that an upgrade run needs besides its steps. */
 export interface RunClient {
   /** Reads the kernel's boot ID, which changes on every boot. It needs os:admin and one call per node. */
-  readBootId(node: string, via: Via): Promise<Reading<string>>;
+  readBootId(node: string, via: RequestOptions): Promise<Reading<string>>;
   /** Writes an etcd snapshot to a local file, replacing any existing one. */
-  takeSnapshot(node: string, path: string, via: Via): Promise<Reading<SavedSnapshot>>;
+  takeSnapshot(node: string, path: string, via: RequestOptions): Promise<Reading<SavedSnapshot>>;
   /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */
-  createTalosconfig(node: string, roles: readonly string[], path: string, via: Via): Promise<Reading<true>>;
+  createTalosconfig(node: string, roles: readonly string[], path: string, via: RequestOptions): Promise<Reading<true>>;
   /**
    * Writes a node's logs and resources, without secrets, to a local archive.
    * @param isUnencrypted - stops talosctl 1.14+ from encrypting it for Sidero Labs; older versions lack the flag
@@ -113,15 +113,15 @@ export interface RunClient {
   collectSupport(
     node: string,
     path: string,
-    isPlain: boolean,
-    via: Via,
+    isUnencrypted: boolean,
+    via: RequestOptions,
     onOutput?: (chunk: string) => void,
   ): Promise<Reading<SupportReport>>;
 }
 
 interface RunClientOptions {
-  readonly runner: Runner;
-  read<T>(reader: Reader<T>, requested: readonly string[], via: Via): Promise<Reading<T>>;
+  readonly runner: TalosctlRunner;
+  read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
   /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): CallResult;
 }
@@ -133,9 +133,9 @@ function validateBootId(text: string): string {
 }
 
 /** If the output is not a boot ID, the node gets an error instead of a value. */
-const parseBootId: Parser<string> = (stdout, requested, answered, now) => {
+const parseBootId: OutputParser<string> = (stdout, requested, answered, now) => {
   try {
-    return wholeText(validateBootId)(stdout, requested, answered, now);
+    return createWholeTextParser(validateBootId)(stdout, requested, answered, now);
   } catch {
     const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
     return { values: new Map(), unreadable, unnamed: false, garbage: true };
@@ -144,55 +144,55 @@ const parseBootId: Parser<string> = (stdout, requested, answered, now) => {
 
 const bootIdReader: Reader<string> = {
   command: ['read', '/proc/sys/kernel/random/boot_id'],
-  fan: 'proxied',
+  fanOut: 'proxied',
   parse: parseBootId,
 };
 
 /** Creates a parser for a command whose success is determined by its exit code alone. */
-function doneParser<T>({ exitCode }: CallResult, read: (stdout: string) => T): Parser<T> {
+function createExitCodeParser<T>({ exitCode }: CallResult, read: (stdout: string) => T): OutputParser<T> {
   return (stdout, requested, answered) => {
     const done = exitCode === 0 ? requested.filter(answered) : [];
     return {
       values: new Map(done.map((node) => [node, read(stdout)])),
-      ...nothingUnreadable,
+      ...noParseProblems,
     };
   };
 }
 
-const nothingUnreadable = { unreadable: new Map<string, string>(), unnamed: false, garbage: false } as const;
+const noParseProblems = { unreadable: new Map<string, string>(), unnamed: false, garbage: false } as const;
 
 /** Only talosctl 1.14 and newer support `--no-encryption`. */
-export function supportCommand(path: string, isPlain: boolean): readonly string[] {
-  return ['support', '-O', path, '-w', '4', ...(isPlain ? ['--no-encryption'] : [])];
+export function buildSupportCommand(path: string, isUnencrypted: boolean): readonly string[] {
+  return ['support', '-O', path, '-w', '4', ...(isUnencrypted ? ['--no-encryption'] : [])];
 }
 
 export function createRunClient({ runner, read, refusal }: RunClientOptions): RunClient {
-  async function act<T>(
+  async function runOnNode<T>(
     node: string,
-    command: Call['command'],
-    via: Via,
+    command: RunnerCall['command'],
+    via: RequestOptions,
     writes: string,
     told: (stdout: string) => T,
   ): Promise<Reading<T>> {
     const response = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
-    const reader = { fan: 'proxied', parse: doneParser(response, told) } as const;
-    return attribute(response, [node], via.endpoint, reader, Date.now()).reading;
+    const reader = { fanOut: 'proxied', parse: createExitCodeParser(response, told) } as const;
+    return attributeResponse(response, [node], via.endpoint, reader, Date.now()).reading;
   }
 
   return {
     readBootId: (node, via) => read(bootIdReader, [node], via),
     createTalosconfig: (node, roles, path, via) =>
-      act(node, newTalosconfigCommand(roles, path), via, path, () => true as const),
-    takeSnapshot: (node, path, via) => act(node, ['etcd', 'snapshot', path], via, path, readSavedSnapshot),
-    async collectSupport(node, path, isPlain, via, onOutput) {
-      const call = { command: supportCommand(path, isPlain), writes: path, nodes: [node], ...via };
+      runOnNode(node, newTalosconfigCommand(roles, path), via, path, () => true as const),
+    takeSnapshot: (node, path, via) => runOnNode(node, ['etcd', 'snapshot', path], via, path, parseSavedSnapshot),
+    async collectSupport(node, path, isUnencrypted, via, onOutput) {
+      const call = { command: buildSupportCommand(path, isUnencrypted), writes: path, nodes: [node], ...via };
       const response = await runner.run(onOutput ? { ...call, onOutput } : call).catch(refusal);
       // The bundle is written even if the node did not respond. Without Kubernetes, 1.14 writes it but exits with 1.
       const isWritten = response.exitCode === 0 || (response.failure === null && isBundleWritten(response.stderr));
-      const report = { problems: readSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
+      const report = { problems: parseSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
       const values = isWritten ? [[node, report] as const] : [];
-      const parse = () => ({ ...nothingUnreadable, values: new Map(values) });
-      return attribute(response, [node], via.endpoint, { fan: 'proxied', parse }, Date.now()).reading;
+      const parse = () => ({ ...noParseProblems, values: new Map(values) });
+      return attributeResponse(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
     },
   };
 }

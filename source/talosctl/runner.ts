@@ -1,14 +1,14 @@
 import type { Readable } from 'node:stream';
 import type { Failure } from '../domain/failure.ts';
 
-export interface Target {
+export interface CallTarget {
   /** This is null only for commands that contact no node. */
   readonly endpoint: string | null;
   readonly nodes: readonly string[];
 }
 
 /** One talosctl call, which either only reads or changes exactly one node. */
-export interface Call extends Target {
+export interface RunnerCall extends CallTarget {
   /** The arguments, for example `['get', 'members', '-o', 'json']`. */
   readonly command: readonly string[];
   /** After this time the child gets SIGTERM, and SIGKILL 1 s later. */
@@ -40,7 +40,7 @@ export interface CallResult {
 }
 
 /** A call that streams until it ends or is cancelled, such as `events` or `logs -f`. */
-export interface StreamCall extends Target {
+export interface StreamCall extends CallTarget {
   readonly command: readonly string[];
   readonly signal: AbortSignal;
   /** Receives stdout as it arrives. The buffer is only valid during the callback, so copy it to retain it. */
@@ -49,47 +49,50 @@ export interface StreamCall extends Target {
   readonly onErrors?: (text: string) => void;
 }
 
-export type StreamEnd = Omit<CallResult, 'stdout' | 'file'>;
+export type StreamResult = Omit<CallResult, 'stdout' | 'file'>;
 
 /**
  * All talosctl calls go through a runner. `run` rejects only for a forbidden call, with an `AppError`. Errors from
  * talosctl or the cluster are part of the `CallResult`.
  */
-export interface Runner {
-  run(call: Call): Promise<CallResult>;
+export interface TalosctlRunner {
+  run(call: RunnerCall): Promise<CallResult>;
   /** Starts a stream and resolves once it has ended for any reason. No callback is called after that. */
-  follow(call: StreamCall): Promise<StreamEnd>;
+  follow(call: StreamCall): Promise<StreamResult>;
   /** Terminates all running children. Later calls return as cancelled. */
   stop(): Promise<void>;
 }
 
-export type Ending = 'timeout' | 'cancelled' | 'output-limit';
+export type TerminationReason = 'timeout' | 'cancelled' | 'output-limit';
 
 /** The services of 500 nodes take about 0.5 MB, so output beyond these limits is not a valid response. */
-export const outputLimit = { stdout: 8 * 1024 * 1024, stderr: 1024 * 1024 };
+export const maxOutputChars = { stdout: 8 * 1024 * 1024, stderr: 1024 * 1024 };
 
 /** The tail of a stream's stderr is enough to explain why it ended. */
-export const streamErrorLimit = 65_536;
+export const maxStreamErrorChars = 65_536;
 
-export const cancelled: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
+export const cancelledFailure: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
 
-export const overLong: Failure = {
+export const outputLimitFailure: Failure = {
   kind: 'output-limit',
   message: 'talosctl printed too much output',
   hint: null,
 };
 
-export function failureOfEnding(ending: Ending, timeoutMs: number): Failure {
-  if (ending === 'cancelled') return cancelled;
-  if (ending === 'output-limit') return overLong;
+export function toTerminationFailure(reason: TerminationReason, timeoutMs: number): Failure {
+  if (reason === 'cancelled') return cancelledFailure;
+  if (reason === 'output-limit') return outputLimitFailure;
   return { kind: 'timeout', message: `no response within ${timeoutMs / 1000} s`, hint: null };
 }
 
 /** Adds a `stop` that aborts `stopping` and waits until all running calls have ended. */
-export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping: AbortController): Runner {
+export function createStoppableRunner(
+  { run, follow }: Omit<TalosctlRunner, 'stop'>,
+  stopping: AbortController,
+): TalosctlRunner {
   const running = new Set<Promise<unknown>>();
 
-  async function tracked<T>(work: Promise<T>): Promise<T> {
+  async function track<T>(work: Promise<T>): Promise<T> {
     running.add(work);
     try {
       return await work;
@@ -99,8 +102,8 @@ export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping:
   }
 
   return {
-    run: (call) => tracked(run(call)),
-    follow: (call) => tracked(follow(call)),
+    run: (call) => track(run(call)),
+    follow: (call) => track(follow(call)),
     async stop() {
       stopping.abort();
       await Promise.allSettled(running);
@@ -108,7 +111,7 @@ export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping:
   };
 }
 
-export interface Outcome {
+export interface ChildExit {
   /** This is null if the process was killed or never started. */
   readonly exitCode: number | null;
   readonly signal: string | null;
@@ -117,12 +120,12 @@ export interface Outcome {
 }
 
 /** The child's standard input is closed, so that it cannot read our keystrokes. */
-export interface Child {
+export interface RunningChild {
   readonly pid: number | undefined;
   readonly stdout: Readable | null;
   readonly stderr: Readable | null;
   /** Resolves when the child has exited and all its output has arrived. It never rejects. */
-  readonly ended: Promise<Outcome>;
+  readonly ended: Promise<ChildExit>;
   /** Stops a child that is not a separate process. */
   readonly end?: () => void;
 }

@@ -2,11 +2,15 @@ import { isFields } from '../domain/fields.ts';
 import { fieldsOfKind } from '../domain/tabs/known-fields.ts';
 import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
-import { clip } from '../text/width.ts';
-import type { RunProgram } from './child.ts';
-import type { Program } from './commands.ts';
-import { type ConfigurationParseError, createLineFinder, readDocuments } from './parse/configuration-documents.ts';
-import { editable } from './parse/editable-configuration.ts';
+import { truncate } from '../text/width.ts';
+import type { ProgramRunner } from './child.ts';
+import type { TalosctlExecutable } from './commands.ts';
+import {
+  type ConfigurationParseError,
+  createLineFinder,
+  parseConfigDocuments,
+} from './parse/configuration-documents.ts';
+import { toEditableConfiguration } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
 
 const maxReasonLength = 300;
@@ -16,16 +20,16 @@ interface ValidationError extends ConfigurationParseError {
   readonly isUnknown?: boolean;
 }
 
-interface Subject {
+interface DocumentRef {
   readonly kind: string;
   readonly name: string | null;
 }
 
-const main: Subject = { kind: 'v1alpha1', name: null };
+const mainDocumentRef: DocumentRef = { kind: 'v1alpha1', name: null };
 
 /** Extracts the paths of the unknown fields from talosctl's listing, which also includes their known parents. */
-function unknownFields(listed: string, kind: string): readonly (readonly string[])[] {
-  const read = readDocuments(listed);
+function listUnknownFields(fieldsYaml: string, kind: string): readonly (readonly string[])[] {
+  const read = parseConfigDocuments(fieldsYaml);
   const value = 'documents' in read ? read.documents[0]?.value : undefined;
   const paths: (readonly string[])[] = [];
   function walk(fields: unknown, known: ReturnType<typeof fieldsOfKind> | undefined, path: readonly string[]): void {
@@ -35,7 +39,7 @@ function unknownFields(listed: string, kind: string): readonly (readonly string[
     }
     for (const [key, one] of Object.entries(fields)) walk(one, known.fields.get(key), [...path, key]);
   }
-  if (isFields(value)) walk(value, fieldsOfKind(kind === main.kind ? null : kind), []);
+  if (isFields(value)) walk(value, fieldsOfKind(kind === mainDocumentRef.kind ? null : kind), []);
   return paths;
 }
 
@@ -52,7 +56,7 @@ const simplifyGoError = (words: string): string =>
   goErrorRewrites.reduce((output, [pattern, plain]) => output.replace(pattern, plain), words);
 
 /** Some messages refer to a field without giving its path. */
-const meant: readonly (readonly [RegExp, readonly string[]])[] = [
+const impliedFieldPaths: readonly (readonly [RegExp, readonly string[]])[] = [
   [/machine type/, ['machine', 'type']],
   [/\binstall/, ['machine', 'install']],
   [/controlplane endpoint/, ['cluster', 'controlPlane', 'endpoint']],
@@ -60,27 +64,31 @@ const meant: readonly (readonly [RegExp, readonly string[]])[] = [
 ];
 
 /** Returns the path of the field that a sentence refers to, as in `(.cluster.ca)`. */
-function fieldIn(sentence: string): readonly string[] | null {
+function findMentionedField(sentence: string): readonly string[] | null {
   const named = /\.((?:machine|cluster)(?:\.\w+)+)/.exec(sentence)?.[1];
-  return named?.split('.') ?? meant.find(([words]) => words.test(sentence))?.[1] ?? null;
+  return named?.split('.') ?? impliedFieldPaths.find(([words]) => words.test(sentence))?.[1] ?? null;
 }
 
-const kindIn = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(sentence)?.[1] ?? null;
+const findMentionedKind = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(sentence)?.[1] ?? null;
 
 /**
  * Parses the errors of `talosctl validate` and finds the line of each.
  * @param text - the configuration
  * @param secrets - values to redact from the messages
  */
-export function readValidation(stderr: string, text: string, secrets: readonly string[]): readonly ValidationError[] {
-  const find = createLineFinder(text);
-  const hidden = (words: string): string => {
+export function parseValidationErrors(
+  stderr: string,
+  text: string,
+  secrets: readonly string[],
+): readonly ValidationError[] {
+  const findLine = createLineFinder(text);
+  const redact = (words: string): string => {
     const masked = secrets
       .reduce((all, secret) => all.replaceAll(secret, '…'), words)
       // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
       .replace(/[^\s"'(),:]+/g, (word) => (isLikelySecret(word) ? '…' : word));
-    return clip(sanitizeLine(masked), maxReasonLength);
+    return truncate(sanitizeLine(masked), maxReasonLength);
   };
   // Warnings are printed before the errors, so they are stripped.
   const output = sanitizeText(stderr)
@@ -90,25 +98,25 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
   const [, kindAndName = '', at, problem = output] =
     /^error decoding document \w*\/(.*?) \(line (\d+)\): ([\s\S]*)/.exec(output) ?? [];
   const [kind = '', name = ''] = kindAndName.split('/');
-  const subject = kind === '' ? main : { kind, name: name || null };
-  const [, listed] = /^unknown keys? found during decoding:\n([\s\S]*)/.exec(problem) ?? [];
-  if (listed !== undefined) {
-    return unknownFields(listed, subject.kind).map((path) => ({
-      reason: `unknown field ${hidden(path.join('.'))}`,
-      line: find(subject, path),
+  const subject = kind === '' ? mainDocumentRef : { kind, name: name || null };
+  const [, fieldsYaml] = /^unknown keys? found during decoding:\n([\s\S]*)/.exec(problem) ?? [];
+  if (fieldsYaml !== undefined) {
+    return listUnknownFields(fieldsYaml, subject.kind).map((path) => ({
+      reason: `unknown field ${redact(path.join('.'))}`,
+      line: findLine(subject, path),
       isUnknown: true,
     }));
   }
   const [, unknownKind] = /^"([^"]*)" "[^"]*": not registered$/.exec(problem) ?? [];
   if (unknownKind !== undefined) {
-    const reason = `this talosctl does not know the document kind ${hidden(unknownKind)}`;
-    const line = at === undefined ? find({ kind: unknownKind, name: null }, []) : Number(at);
+    const reason = `this talosctl does not know the document kind ${redact(unknownKind)}`;
+    const line = at === undefined ? findLine({ kind: unknownKind, name: null }, []) : Number(at);
     return [{ reason, line, isUnknown: true }];
   }
   const errors = [...output.matchAll(/\bline (\d+): (.+)/g)];
   if (errors.length > 0) {
     return errors.map(([, line, words = '']) => ({
-      reason: simplifyGoError(hidden(words)),
+      reason: simplifyGoError(redact(words)),
       line: Number(line),
     }));
   }
@@ -117,22 +125,24 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
     .map((line) => line.replace(/^\s*\* /, ''))
     .filter((line) => line.trim() !== '' && !/errors? occurred:$/.test(line));
   return sentences.map((sentence) => {
-    const field = fieldIn(sentence);
-    const own = kindIn(sentence);
+    const field = findMentionedField(sentence);
+    const mentionedKind = findMentionedKind(sentence);
     const line = /\(line (\d+)\)/.exec(sentence)?.[1];
-    const documentLine = field ? find(main, field) : own && find({ kind: own, name: null }, []);
-    return { reason: hidden(sentence), line: line === undefined ? documentLine || null : Number(line) };
+    const documentLine = field
+      ? findLine(mainDocumentRef, field)
+      : mentionedKind && findLine({ kind: mentionedKind, name: null }, []);
+    return { reason: redact(sentence), line: line === undefined ? documentLine || null : Number(line) };
   });
 }
 
-const timeoutMs = 30_000;
+const validateTimeoutMs = 30_000;
 
 /** Shorter values are not real secrets and would match inside many ordinary words. */
 const minSecretLength = 4;
 
 export interface ValidationTools {
-  readonly talosctl: Program;
-  readonly run: RunProgram;
+  readonly talosctl: TalosctlExecutable;
+  readonly run: ProgramRunner;
   readonly signal: AbortSignal;
 }
 
@@ -143,7 +153,7 @@ function getValidationMode(platform: string | null): 'metal' | 'cloud' | 'contai
 
 /** Returns the secrets of a configuration, with multi-line ones split into lines. */
 function listSecretLines(text: string): readonly string[] {
-  const read = editable(text);
+  const read = toEditableConfiguration(text);
   if ('reason' in read) return [];
   return [...read.secrets.values()]
     .flatMap(({ value }) => String(value).split('\n'))
@@ -167,14 +177,14 @@ export async function validateConfiguration(
       arguments: [...talosctl.leadingArguments, 'validate', '--mode', getValidationMode(platform), '--config', file],
       environment: talosctl.environment,
       folder: '/',
-      timeoutMs,
+      timeoutMs: validateTimeoutMs,
       signal,
     }),
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
-  const errors = readValidation(stderr, text, listSecretLines(text));
+  const errors = parseValidationErrors(stderr, text, listSecretLines(text));
   return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 
-export const namesUnknownKind = (stderr: string): boolean => stderr.includes('not registered');
+export const isUnknownKindError = (stderr: string): boolean => stderr.includes('not registered');

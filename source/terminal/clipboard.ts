@@ -17,16 +17,16 @@ const maxPayloadBytes = 74_994;
 const screenChunkBytes = 252;
 
 /** This matches the Linux console and serial consoles (systemd sets vt220 for those). */
-const consoles = /^(?:dumb|linux|vt\d+)(?:-|$)/;
+const consoleTermPattern = /^(?:dumb|linux|vt\d+)(?:-|$)/;
 
 /** Consoles have no clipboard or notifications, and some print unknown sequences as text. */
-export const isConsole = (terminal: string): boolean => terminal === '' || consoles.test(terminal);
+export const isConsole = (terminal: string): boolean => terminal === '' || consoleTermPattern.test(terminal);
 
 /**
  * Builds an OSC 52 sequence ("Manipulate Selection Data" in xterm's ctlseqs) for selection `c`, the clipboard. It works
  * over SSH because the terminal handles it, but many terminals must be configured to allow it.
  */
-export function clipboardSequence(
+export function buildClipboardSequence(
   text: string,
   environment: Readonly<Record<string, string | undefined>>,
 ): ClipboardSequence {
@@ -46,13 +46,13 @@ export function clipboardSequence(
   if (environment.STY || terminal.startsWith('screen')) {
     // Over SSH, tmux can look the same. It drops a long wrapped copy, and GNU screen prints a long plain one.
     const hint = environment.STY ? '' : ' (in tmux, set TERM=tmux-256color)';
-    return { sequence: throughScreen(sequence), note: `to the clipboard, through GNU screen${hint}` };
+    return { sequence: wrapForGnuScreen(sequence), note: `to the clipboard, through GNU screen${hint}` };
   }
   return { sequence, note: 'to the clipboard' };
 }
 
 /** GNU screen passes everything between DCS and ST through unchanged. */
-export function throughScreen(sequence: string): string {
+export function wrapForGnuScreen(sequence: string): string {
   const chunks = sequence.match(new RegExp(`[\\s\\S]{1,${screenChunkBytes}}`, 'g')) ?? [];
   return chunks.map((chunk) => `\x1bP${chunk}\x1b\\`).join('');
 }

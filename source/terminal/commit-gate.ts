@@ -1,17 +1,17 @@
 /** A zustand store satisfies this interface. */
-export interface GatedStore<S> {
+export interface SubscribableStore<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
 }
 
-export interface CommitGate<S> extends GatedStore<S> {
+export interface ThrottledStore<S> extends SubscribableStore<S> {
   /** Ends the current interval early and publishes any pending state. */
   hurry(): void;
   /** Stops publishing and unsubscribes from the source. */
   close(): void;
 }
 
-export interface CommitGateOptions {
+export interface ThrottledStoreOptions {
   /** Returns whether a new state may be shown now. */
   isOpen(): boolean;
   /** Calls back once, asynchronously, when `isOpen` may be true again. */
@@ -25,26 +25,29 @@ export interface CommitGateOptions {
  * are held back for the interval and while the terminal is not reading. Then only the newest is published. The painter
  * also skips frames, but this saves the work of rendering them.
  */
-export function createCommitGate<S>(source: GatedStore<S>, options: CommitGateOptions): CommitGate<S> {
+export function createThrottledStore<S>(
+  source: SubscribableStore<S>,
+  options: ThrottledStoreOptions,
+): ThrottledStore<S> {
   const listeners = new Set<() => void>();
   let published = source.getState();
-  let pause: NodeJS.Timeout | null = null;
-  let waitsForOpen = false;
-  let closed = false;
+  let intervalTimer: NodeJS.Timeout | null = null;
+  let isWaitingForOpen = false;
+  let isClosed = false;
 
   const publish = () => {
-    if (closed || pause !== null || waitsForOpen || Object.is(published, source.getState())) return;
+    if (isClosed || intervalTimer !== null || isWaitingForOpen || Object.is(published, source.getState())) return;
     if (!options.isOpen()) {
-      waitsForOpen = true;
+      isWaitingForOpen = true;
       options.onceOpen(() => {
-        waitsForOpen = false;
+        isWaitingForOpen = false;
         publish();
       });
       return;
     }
     published = source.getState();
-    pause = setTimeout(() => {
-      pause = null;
+    intervalTimer = setTimeout(() => {
+      intervalTimer = null;
       publish();
     }, options.minimumIntervalMs());
     for (const listener of [...listeners]) listener();
@@ -59,14 +62,14 @@ export function createCommitGate<S>(source: GatedStore<S>, options: CommitGateOp
       return () => listeners.delete(listener);
     },
     hurry: () => {
-      if (pause !== null) clearTimeout(pause);
-      pause = null;
+      if (intervalTimer !== null) clearTimeout(intervalTimer);
+      intervalTimer = null;
       publish();
     },
     close: () => {
-      closed = true;
+      isClosed = true;
       unsubscribe();
-      if (pause !== null) clearTimeout(pause);
+      if (intervalTimer !== null) clearTimeout(intervalTimer);
       listeners.clear();
     },
   };

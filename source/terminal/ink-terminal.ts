@@ -1,13 +1,13 @@
 import type { ReadStream, WriteStream } from 'node:tty';
-import { type Input, openInput } from './input.ts';
+import { openInput, type TerminalInput } from './input.ts';
 import type { TerminalOutput } from './output.ts';
-import { createPaintPace, type PaintPace } from './paint-pace.ts';
+import { createPaintThrottle, type PaintThrottle } from './paint-pace.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
-import { createQuestions } from './questions.ts';
+import { createTerminalQueries } from './questions.ts';
 import {
-  backgroundHint,
   classifyBackgroundColour,
-  type Environment,
+  type EnvironmentVariables,
+  guessBackgroundFromEnv,
   resolveTheme,
   type ThemeName,
   themeNames,
@@ -15,10 +15,10 @@ import {
 
 /** The terminal that Ink draws frames to and reads keys from. It hides the actual writes and queries from Ink. */
 export interface InkTerminal
-  extends Pick<Input, 'stdin' | 'listenToMouse' | 'listenToFocus' | 'lend' | 'close'>,
+  extends Pick<TerminalInput, 'stdin' | 'listenToMouse' | 'listenToFocus' | 'lend' | 'close'>,
     Pick<Painter, 'stdout' | 'forget' | 'repaint' | 'leave'> {
   /** New data waits this long for the next paint, so rendering more often is pointless. */
-  readonly paintIntervalMs: PaintPace['intervalMs'];
+  readonly paintIntervalMs: PaintThrottle['intervalMs'];
   /** The theme is `auto` until this is called. */
   setTheme(name: ThemeName): void;
   /** Switches to the next theme and returns its name. */
@@ -35,34 +35,34 @@ export interface InkTerminalOptions {
   readonly output: TerminalOutput;
   /** The maximum paint rate while no key is pressed. */
   readonly framesPerSecond: number;
-  readonly environment: Environment;
+  readonly environment: EnvironmentVariables;
   /** The program is assumed to be busy for this long after Ink starts listening. */
   readonly busyMs?: number;
 }
 
 /** The terminal is not queried while the program is busy, because a response read late would make it seem slow. */
-const usuallyBusyMs = 1000;
+const defaultBusyPeriodMs = 1000;
 
 export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
-  const { stdin, stdout, output, framesPerSecond, environment, busyMs = usuallyBusyMs } = options;
-  const questions = createQuestions(environment);
-  const pace = createPaintPace({ framesPerSecond, roundTripMs: questions.roundTripMs });
+  const { stdin, stdout, output, framesPerSecond, environment, busyMs = defaultBusyPeriodMs } = options;
+  const queries = createTerminalQueries(environment);
+  const paintRate = createPaintThrottle({ framesPerSecond, roundTripMs: queries.roundTripMs });
   let isSynchronized = false;
   let keyPressedAt = 0;
-  let afterKey: readonly (() => void)[] = [];
-  let background = backgroundHint(environment);
+  let keyCallbacks: readonly (() => void)[] = [];
+  let background = guessBackgroundFromEnv(environment);
   let themeName: ThemeName = 'auto';
   const currentTheme = () => resolveTheme(themeName, background, environment);
   const input = openInput({
     stdin,
     stdout,
     output,
-    questions,
+    questions: queries,
     reports: {
       background(colour) {
-        const answered = classifyBackgroundColour(colour);
-        if (answered === null || answered === background) return;
-        background = answered;
+        const reported = classifyBackgroundColour(colour);
+        if (reported === null || reported === background) return;
+        background = reported;
         painter.setTheme(currentTheme());
       },
       synchronized(mode) {
@@ -72,15 +72,15 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     onUsed() {
       painter.keyPressed();
       keyPressedAt = Date.now();
-      for (const callback of afterKey) setImmediate(callback);
-      afterKey = [];
+      for (const callback of keyCallbacks) setImmediate(callback);
+      keyCallbacks = [];
     },
   });
   const painter = createPainter({
     stdout,
     output,
-    pace,
-    question: () => (performance.now() - input.listensSince() < busyMs ? '' : questions.next()),
+    pace: paintRate,
+    question: () => (performance.now() - input.listensSince() < busyMs ? '' : queries.next()),
     isSynchronized: () => isSynchronized,
     theme: currentTheme(),
   });
@@ -97,10 +97,10 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     forget: painter.forget,
     repaint: painter.repaint,
     leave: painter.leave,
-    paintIntervalMs: pace.intervalMs,
+    paintIntervalMs: paintRate.intervalMs,
     keyPressedAt: () => keyPressedAt,
     onceKeyPressed: (callback) => {
-      afterKey = [...afterKey, callback];
+      keyCallbacks = [...keyCallbacks, callback];
     },
     setTheme,
     nextTheme() {

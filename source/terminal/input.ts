@@ -1,11 +1,11 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { startFocusReports, stopFocusReports } from './focus.ts';
-import { type MouseEvent, parseMouseReport, startMouse, stopMouse } from './mouse.ts';
-import { standIn, type TerminalOutput } from './output.ts';
-import type { Questions } from './questions.ts';
+import { disableMouseSequence, enableMouseSequence, type MouseEvent, parseMouseReport } from './mouse.ts';
+import { type TerminalOutput, withOverrides } from './output.ts';
+import type { TerminalQueries } from './questions.ts';
 
 /** Handlers for the reports that the terminal sends between key presses. */
-interface Reports {
+interface ReportHandlers {
   /** Receives the response to OSC 11, e.g. "rgb:1e1e/1e1e/1e1e". */
   readonly background: (colour: string) => void;
   readonly mouse: (event: MouseEvent) => void;
@@ -16,14 +16,14 @@ interface Reports {
   readonly synchronized: (mode: string) => void;
 }
 
-const pasteStart = '\x1b[200~';
-const pasteMarks = /(\x1b\[20[01]~)/;
+const pasteStartSequence = '\x1b[200~';
+const pasteMarkerPattern = /(\x1b\[20[01]~)/;
 
 /**
  * Mouse reports that are not in SGR format are dropped. The leading ESC is optional because it may already have arrived
  * alone and been taken for a key.
  */
-const report = new RegExp(
+const terminalReportPattern = new RegExp(
   [
     /\x1b?\]11;(?<colour>[^\x07\x1b]*)(?:\x07|\x1b\\)/,
     /\x1b?\[<(?<mouse>\d+;\d+;\d+[Mm])/,
@@ -38,10 +38,11 @@ const report = new RegExp(
 );
 
 /** An incomplete report is held back, because Ink would take it for typed text after 20 ms. */
-const begun = /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
+const partialReportPattern =
+  /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
 
 /** Removes reports from the input, even if they arrive split or late. Pasted text is left unchanged. */
-export function createReportReader(reports: Reports): (chunk: string) => string {
+export function createReportFilter(reports: ReportHandlers): (chunk: string) => string {
   let held = '';
   let isPasting = false;
   let endedInEscape = false;
@@ -56,10 +57,10 @@ export function createReportReader(reports: Reports): (chunk: string) => string 
     if (focus !== undefined) reports.focus(focus === 'I');
   };
 
-  const keysIn = (text: string, isLast: boolean): string => {
+  const stripReports = (text: string, isLast: boolean): string => {
     if (isPasting) return text;
-    if (isLast) held = begun.exec(text)?.[0] ?? '';
-    return text.slice(0, text.length - held.length).replace(report, (...match) => {
+    if (isLast) held = partialReportPattern.exec(text)?.[0] ?? '';
+    return text.slice(0, text.length - held.length).replace(terminalReportPattern, (...match) => {
       dispatch(match.at(-1));
       return '';
     });
@@ -68,13 +69,13 @@ export function createReportReader(reports: Reports): (chunk: string) => string 
   return (chunk) => {
     // People type "[I" too, so it is a focus report only right after an escape character that came alone.
     const isCutFocus = endedInEscape && !isPasting && /^\[[IO]/.test(chunk);
-    const parts = ((isCutFocus ? '\x1b' : held) + chunk).split(pasteMarks);
+    const parts = ((isCutFocus ? '\x1b' : held) + chunk).split(pasteMarkerPattern);
     endedInEscape = chunk.endsWith('\x1b');
     held = '';
     return parts
       .map((part, index) => {
-        if (index % 2 === 0) return keysIn(part, index === parts.length - 1);
-        isPasting = part === pasteStart;
+        if (index % 2 === 0) return stripReports(part, index === parts.length - 1);
+        isPasting = part === pasteStartSequence;
         return part;
       })
       .join('');
@@ -82,7 +83,7 @@ export function createReportReader(reports: Reports): (chunk: string) => string 
 }
 
 /** The user's input, with the terminal's reports filtered out. */
-export interface Input {
+export interface TerminalInput {
   /** The stdin for Ink. Raw mode stays on between screens, or the terminal would echo a response arriving then. */
   readonly stdin: ReadStream;
   /** Returns the `performance.now()` time at which key reading started, or Infinity before that. */
@@ -104,19 +105,19 @@ export interface Input {
 }
 
 type MouseListener = (event: MouseEvent) => void;
-type FocusListener = Reports['focus'];
+type FocusListener = ReportHandlers['focus'];
 
 interface InputOptions {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
   readonly output: Pick<TerminalOutput, 'isDrained'>;
-  readonly questions: Questions;
-  readonly reports: Pick<Reports, 'background' | 'synchronized'>;
+  readonly questions: TerminalQueries;
+  readonly reports: Pick<ReportHandlers, 'background' | 'synchronized'>;
   /** This is called on every key press and mouse event. */
   readonly onUsed: () => void;
 }
 
-export function openInput({ stdin, stdout, output, questions, reports, onUsed }: InputOptions): Input {
+export function openInput({ stdin, stdout, output, questions: queries, reports, onUsed }: InputOptions): TerminalInput {
   let onMouse: MouseListener | null = null;
   let onFocus: FocusListener | null = null;
   let reportsFocus = false;
@@ -125,9 +126,9 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   let hasAnswered = false;
   let listensSince = Number.POSITIVE_INFINITY;
   /** This is true while another program has the terminal, and after closing. */
-  let isGivenAway = false;
-  let isRead = false;
-  let isAwaiting = false;
+  let isReleased = false;
+  let isInkReading = false;
+  let isAwaitingReplies = false;
   let closed: Promise<void> | null = null;
 
   /** Only a terminal that answers can confirm at the end that no report is on its way, so others are not asked for any. */
@@ -137,10 +138,10 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
     stdout.write(startFocusReports);
   };
 
-  const readReports = createReportReader({
+  const filterReports = createReportFilter({
     ...reports,
     status() {
-      questions.answered();
+      queries.answered();
       hasAnswered = true;
       askForFocus();
     },
@@ -155,15 +156,15 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   const sendInitialQueries = (): void => {
     if (listensSince !== Number.POSITIVE_INFINITY) return;
     listensSince = performance.now();
-    stdout.write(questions.atStart());
+    stdout.write(queries.atStart());
   };
 
   const setRawMode = (isRaw: boolean): ReadStream => {
-    if (isRaw || isGivenAway) stdin.setRawMode(isRaw);
+    if (isRaw || isReleased) stdin.setRawMode(isRaw);
     if (isRaw) sendInitialQueries();
-    isRead = isRaw;
-    if (isAwaiting && !isRead) stdin.on('readable', readInstead);
-    if (onMouse) stdout.write(isRaw ? startMouse : stopMouse);
+    isInkReading = isRaw;
+    if (isAwaitingReplies && !isInkReading) stdin.on('readable', drainInput);
+    if (onMouse) stdout.write(isRaw ? enableMouseSequence : disableMouseSequence);
     return stdin;
   };
 
@@ -171,58 +172,58 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
     const chunk: unknown = stdin.read();
     // Ink sets an encoding on stdin, so data arrives as strings.
     if (typeof chunk !== 'string') return chunk;
-    const keys = readReports(chunk);
+    const keys = filterReports(chunk);
     if (keys !== '') onUsed();
     return keys;
   };
 
   /** Between screens and after the last one, nothing else reads the terminal's responses. */
-  function readInstead(): void {
-    while (!isRead && read() !== null);
+  function drainInput(): void {
+    while (!isInkReading && read() !== null);
   }
 
   /** Resolves when no report from the terminal is in flight any more. */
-  const fallSilent = async (): Promise<void> => {
-    const stop = (onMouse ? stopMouse : '') + (reportsFocus ? stopFocusReports : '');
+  const pauseReports = async (): Promise<void> => {
+    const stop = (onMouse ? disableMouseSequence : '') + (reportsFocus ? stopFocusReports : '');
     [isLeaving, reportsFocus] = [true, false];
     // A terminal that is not reading its output would not respond to a query.
-    if (stop !== '') stdout.write(stop + (output.isDrained() ? questions.last() : ''));
-    if (!questions.areOpen()) return;
-    isAwaiting = true;
-    if (!isRead) stdin.on('readable', readInstead);
-    await questions.fallSilent();
-    isAwaiting = false;
+    if (stop !== '') stdout.write(stop + (output.isDrained() ? queries.last() : ''));
+    if (!queries.hasPendingQueries()) return;
+    isAwaitingReplies = true;
+    if (!isInkReading) stdin.on('readable', drainInput);
+    await queries.pauseQueries();
+    isAwaitingReplies = false;
     // Node loses all keys if `off` is called for two 'readable' listeners at once, so ours is never added beside Ink's
     // and is only removed if present.
-    if (stdin.listeners('readable').includes(readInstead)) stdin.off('readable', readInstead);
+    if (stdin.listeners('readable').includes(drainInput)) stdin.off('readable', drainInput);
   };
 
   return {
-    stdin: standIn(stdin, { read, setRawMode }),
+    stdin: withOverrides(stdin, { read, setRawMode }),
     listensSince: () => listensSince,
     listenToMouse(listener) {
       onMouse = listener;
-      if (isRead) stdout.write(listener ? startMouse : stopMouse);
+      if (isInkReading) stdout.write(listener ? enableMouseSequence : disableMouseSequence);
     },
     listenToFocus(listener) {
       onFocus = listener;
       askForFocus();
     },
     async lend(run) {
-      await fallSilent();
-      isGivenAway = true;
+      await pauseReports();
+      isReleased = true;
       try {
         return await run();
       } finally {
-        isGivenAway = false;
+        isReleased = false;
         isLeaving = closed !== null;
-        questions.resume();
+        queries.resume();
         askForFocus();
       }
     },
     close() {
-      closed ??= fallSilent().then(() => {
-        isGivenAway = true;
+      closed ??= pauseReports().then(() => {
+        isReleased = true;
         stdin.setRawMode(false);
         stdin.pause();
       });

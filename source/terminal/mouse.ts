@@ -6,25 +6,25 @@ export interface MouseEvent {
 }
 
 /** These enable button and wheel reports, drag reports, and the SGR report format. */
-const modes = ['1000', '1002', '1006'];
+const mouseTrackingModes = ['1000', '1002', '1006'];
 
-export const startMouse = modes.map((mode) => `\x1b[?${mode}h`).join('');
-export const stopMouse = modes.map((mode) => `\x1b[?${mode}l`).join('');
+export const enableMouseSequence = mouseTrackingModes.map((mode) => `\x1b[?${mode}h`).join('');
+export const disableMouseSequence = mouseTrackingModes.map((mode) => `\x1b[?${mode}l`).join('');
 
-const wheelUp = 64;
-const wheelDown = 65;
-const isMoving = 32;
+const wheelUpCode = 64;
+const wheelDownCode = 65;
+const motionBit = 32;
 /** Shift, Alt and Ctrl are ignored. */
-const modifiers = 4 + 8 + 16;
+const modifierMask = 4 + 8 + 16;
 
 /** Parses `BUTTON;COLUMN;ROW` followed by `M`, or by `m` for a release. Returns null for the other buttons. */
 export function parseMouseReport(report: string): MouseEvent | null {
   const [code = 0, column = 0, row = 0] = report.slice(0, -1).split(';').map(Number);
-  const button = code & ~modifiers;
-  const place = { column: column - 1, row: row - 1 };
-  if (button === wheelUp) return { kind: 'wheel up', ...place };
-  if (button === wheelDown) return { kind: 'wheel down', ...place };
-  if ((button & ~isMoving) !== 0) return null;
-  if (report.endsWith('m')) return { kind: 'release', ...place };
-  return { kind: button === isMoving ? 'drag' : 'press', ...place };
+  const button = code & ~modifierMask;
+  const position = { column: column - 1, row: row - 1 };
+  if (button === wheelUpCode) return { kind: 'wheel up', ...position };
+  if (button === wheelDownCode) return { kind: 'wheel down', ...position };
+  if ((button & ~motionBit) !== 0) return null;
+  if (report.endsWith('m')) return { kind: 'release', ...position };
+  return { kind: button === motionBit ? 'drag' : 'press', ...position };
 }

@@ -1,16 +1,16 @@
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isConsole, throughScreen } from './clipboard.ts';
+import { isConsole, wrapForGnuScreen } from './clipboard.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** No terminal supports all of these escape sequences for desktop notifications. */
-type Protocol = 'osc9' | 'osc777' | 'osc99';
+type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
 
 /**
  * Most terminals support OSC 777, but iTerm2 and Zed only OSC 9. kitty's OSC 99 can be limited to an unfocused window.
  * Other variables are checked too, because tmux and ssh hide the terminal in TERM.
  */
-function detectProtocol(environment: Environment): Protocol {
+function detectProtocol(environment: Environment): NotificationProtocol {
   const { TERM, KITTY_WINDOW_ID, TERM_PROGRAM = '', LC_TERMINAL, ITERM_SESSION_ID, ZED_TERM } = environment;
   if (TERM === 'xterm-kitty' || KITTY_WINDOW_ID) return 'osc99';
   const isOsc9 = /^(?:iTerm|zed)/i.test(TERM_PROGRAM) || LC_TERMINAL === 'iTerm2';
@@ -18,7 +18,7 @@ function detectProtocol(environment: Environment): Protocol {
 }
 
 /** `text` must not start with a number, because some terminals give OSC 9 another meaning then. */
-function buildProtocolSequence(protocol: Protocol, text: string): string {
+function buildProtocolSequence(protocol: NotificationProtocol, text: string): string {
   switch (protocol) {
     case 'osc9':
       return `\x1b]9;${text}\x07`;
@@ -32,13 +32,20 @@ function buildProtocolSequence(protocol: Protocol, text: string): string {
 }
 
 /** If `allow-passthrough` is on, tmux forwards the wrapped sequence. Each ESC in it must be doubled. */
-const throughTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
+const wrapForTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
 
 /** Returns null if the terminal certainly cannot show desktop notifications. */
-export function notificationSequence(text: string, wanted: Protocol | 'auto', environment: Environment): string | null {
+export function buildNotificationSequence(
+  text: string,
+  requested: NotificationProtocol | 'auto',
+  environment: Environment,
+): string | null {
   const { TERM = '', TMUX, STY } = environment;
   if (isConsole(TERM)) return null;
-  const sequence = buildProtocolSequence(wanted === 'auto' ? detectProtocol(environment) : wanted, sanitizeLine(text));
-  if (TMUX || TERM.startsWith('tmux')) return throughTmux(sequence);
-  return STY || TERM.startsWith('screen') ? throughScreen(sequence) : sequence;
+  const sequence = buildProtocolSequence(
+    requested === 'auto' ? detectProtocol(environment) : requested,
+    sanitizeLine(text),
+  );
+  if (TMUX || TERM.startsWith('tmux')) return wrapForTmux(sequence);
+  return STY || TERM.startsWith('screen') ? wrapForGnuScreen(sequence) : sequence;
 }

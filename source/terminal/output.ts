@@ -19,7 +19,7 @@ export interface TerminalOutput {
 }
 
 /** The wait for the last bytes is limited, because the program must exit when told to. */
-const closeLimitMs = 1000;
+const closeTimeoutMs = 1000;
 
 /** The libuv handle behind a TTY stream. Node has no public API for it. */
 interface BlockingHandle {
@@ -32,22 +32,22 @@ interface BlockingHandle {
  */
 export function openOutput(stdout: WriteStream): TerminalOutput {
   const streams = [stdout, process.stderr];
-  for (const stream of streams) keepFromBlocking(stream);
+  for (const stream of streams) setNonBlocking(stream);
 
   const isDrained = () => stdout.writableLength === 0;
 
   // An empty write completes after all earlier writes.
-  const written = (callback: (error?: Error | null) => void) => stdout.write('', callback);
+  const afterFlush = (callback: (error?: Error | null) => void) => stdout.write('', callback);
 
   const onceDrained = (callback: () => void) => {
-    written((error) => {
+    afterFlush((error) => {
       // A closed terminal accepts nothing.
       if (!error) callback();
     });
   };
 
   const close = async () => {
-    await within(closeLimitMs, written);
+    await waitForCallback(closeTimeoutMs, afterFlush);
     // Other programs write to the same terminal after this one exits.
     for (const stream of streams) setBlocking(stream, true);
   };
@@ -59,7 +59,7 @@ export function openOutput(stdout: WriteStream): TerminalOutput {
  * Has no effect unless the stream is a TTY. A child that inherits the stream undoes this, because libuv makes it
  * blocking for the child and both share one open file.
  */
-export function keepFromBlocking(stream: ReadStream | WriteStream): void {
+export function setNonBlocking(stream: ReadStream | WriteStream): void {
   setBlocking(stream, false);
 }
 
@@ -68,9 +68,9 @@ function setBlocking(stream: ReadStream | WriteStream, blocking: boolean): void 
   (stream as typeof stream & { _handle?: BlockingHandle })._handle?.setBlocking(blocking);
 }
 
-function within(limitMs: number, start: (callback: (error?: Error | null) => void) => void): Promise<void> {
+function waitForCallback(timeoutMs: number, start: (callback: (error?: Error | null) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('The terminal does not accept output.')), limitMs);
+    const timer = setTimeout(() => reject(new Error('The terminal does not accept output.')), timeoutMs);
     start((error) => {
       clearTimeout(timer);
       if (error) reject(error);
@@ -80,10 +80,10 @@ function within(limitMs: number, start: (callback: (error?: Error | null) => voi
 }
 
 /** Returns a proxy that overrides some methods. Events, sizes and state still come from the original. */
-export function standIn<T extends object>(original: T, replaced: Partial<T>): T {
+export function withOverrides<T extends object>(original: T, overrides: Partial<T>): T {
   return new Proxy(original, {
     get(target, name) {
-      if (Object.hasOwn(replaced, name)) return replaced[name as keyof T];
+      if (Object.hasOwn(overrides, name)) return overrides[name as keyof T];
       const value: unknown = Reflect.get(target, name, target);
       return typeof value === 'function' ? value.bind(target) : value;
     },
@@ -91,7 +91,7 @@ export function standIn<T extends object>(original: T, replaced: Partial<T>): T 
 }
 
 /** The size changes on every frame while a window edge is dragged, so it must be stable for this long. */
-const stillMs = 100;
+const resizeSettleDelayMs = 100;
 
 /**
  * Calls back on every size change, and again once the size has settled. A full repaint is needed then, because a frame
@@ -99,17 +99,17 @@ const stillMs = 100;
  * if the size is back to its previous value.
  * @returns a function that stops watching
  */
-export function onResized(changed: () => void, still: () => void): () => void {
+export function watchResize(onChange: () => void, onSettled: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;
-  const later = (): void => {
-    changed();
+  const handleResize = (): void => {
+    onChange();
     clearTimeout(timer);
-    timer = setTimeout(still, stillMs);
+    timer = setTimeout(onSettled, resizeSettleDelayMs);
   };
   // This must run before Node's own listener, which makes Ink draw for the new size.
-  process.prependListener('SIGWINCH', later);
+  process.prependListener('SIGWINCH', handleResize);
   return () => {
-    process.off('SIGWINCH', later);
+    process.off('SIGWINCH', handleResize);
     clearTimeout(timer);
   };
 }

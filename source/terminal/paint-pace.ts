@@ -1,5 +1,5 @@
 /** Decides when the next paint is due. */
-export interface PaintPace {
+export interface PaintThrottle {
   /** Returns the time until the next paint is allowed, or 0 if it is allowed now. */
   waitMs(): number;
   /** Returns the current minimum time between two paints. */
@@ -13,7 +13,7 @@ export interface PaintPace {
   hurry(): void;
 }
 
-export interface PaintPaceOptions {
+export interface PaintThrottleOptions {
   /** The maximum paint rate while no key is pressed. */
   readonly framesPerSecond: number;
   /** Returns how long the terminal took to respond, or 0 if that is unknown. */
@@ -21,26 +21,26 @@ export interface PaintPaceOptions {
 }
 
 /** A redraw this soon after a key press counts as its echo. */
-const echoMs = 200;
+const keyEchoWindowMs = 200;
 
 /** For this long after a key press or the start, the user is probably waiting for a result, such as a page. */
-const attentiveMs = 3000;
-const startMs = 10_000;
-const attentiveIntervalMs = 100;
+const activeAfterKeyMs = 3000;
+const activeAfterStartMs = 10_000;
+const activeIntervalMs = 100;
 
 /** After this long without a key press, the user is assumed to only glance at the screen. */
-const glanceMs = 60_000;
-const glanceIntervalMs = 1000;
+const idleThresholdMs = 60_000;
+const idleIntervalMs = 1000;
 
 /** Paints are spaced by this multiple of the terminal's lag, which leaves time for keys and their echo. */
-const share = 3;
+const terminalLagFactor = 3;
 
 /** However slow the terminal is, a screen older than this would be misleading. */
 const maxLagIntervalMs = 5000;
 
-export interface Moment {
+export interface PaintConditions {
   readonly sinceKeyMs: number;
-  readonly isAttentive: boolean;
+  readonly isUserActive: boolean;
   /** The time since the last key press, or since the start. */
   readonly restMs: number;
   readonly framesPerSecond: number;
@@ -49,27 +49,27 @@ export interface Moment {
 }
 
 /** Returns the minimum time between two paints. */
-export function intervalMs(moment: Moment): number {
-  const { sinceKeyMs, isAttentive, restMs, framesPerSecond, lateMs } = moment;
-  if (sinceKeyMs < echoMs) return 0;
-  const ofTerminal = Math.min(maxLagIntervalMs, share * lateMs);
-  if (isAttentive) return Math.max(ofTerminal, attentiveIntervalMs);
-  return Math.max(ofTerminal, 1000 / framesPerSecond, restMs < glanceMs ? 0 : glanceIntervalMs);
+export function getPaintIntervalMs(conditions: PaintConditions): number {
+  const { sinceKeyMs, isUserActive, restMs, framesPerSecond, lateMs } = conditions;
+  if (sinceKeyMs < keyEchoWindowMs) return 0;
+  const lagIntervalMs = Math.min(maxLagIntervalMs, terminalLagFactor * lateMs);
+  if (isUserActive) return Math.max(lagIntervalMs, activeIntervalMs);
+  return Math.max(lagIntervalMs, 1000 / framesPerSecond, restMs < idleThresholdMs ? 0 : idleIntervalMs);
 }
 
-export function createPaintPace({ framesPerSecond, roundTripMs }: PaintPaceOptions): PaintPace {
+export function createPaintThrottle({ framesPerSecond, roundTripMs }: PaintThrottleOptions): PaintThrottle {
   const now = () => performance.now();
   let paintedAt = Number.NEGATIVE_INFINITY;
   let pressedAt = Number.NEGATIVE_INFINITY;
   const startedAt = now();
-  let attentiveUntil = startedAt + startMs;
+  let activeUntil = startedAt + activeAfterStartMs;
   let drainMs = 0;
 
   const currentIntervalMs = (): number => {
     const at = now();
-    return intervalMs({
+    return getPaintIntervalMs({
       sinceKeyMs: at - pressedAt,
-      isAttentive: at < attentiveUntil,
+      isUserActive: at < activeUntil,
       restMs: at - Math.max(pressedAt, startedAt),
       framesPerSecond,
       lateMs: Math.max(roundTripMs(), drainMs),
@@ -88,7 +88,7 @@ export function createPaintPace({ framesPerSecond, roundTripMs }: PaintPaceOptio
     },
     keyPressed() {
       pressedAt = now();
-      attentiveUntil = Math.max(attentiveUntil, pressedAt + attentiveMs);
+      activeUntil = Math.max(activeUntil, pressedAt + activeAfterKeyMs);
     },
     hurry() {
       paintedAt = Number.NEGATIVE_INFINITY;

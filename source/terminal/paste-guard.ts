@@ -1,44 +1,44 @@
 import type { ReadStream } from 'node:tty';
 
-const pasteStart = '\x1b[200~';
-const pasteEnd = '\x1b[201~';
-const interrupt = '\x03';
+const pasteStartSequence = '\x1b[200~';
+const pasteEndSequence = '\x1b[201~';
+const ctrlCCharacter = '\x03';
 
 /** A paste that delivers no data for this long is assumed to have been cut off. */
-const cutOffMs = 2000;
+const pasteTimeoutMs = 2000;
 
 /**
  * Closes a bracketed paste whose end marker never arrives, as when the connection drops. Otherwise all later keys, even
  * Ctrl+C, would count as pasted text. Ctrl+C closes the paste immediately.
  */
-export function guardPaste(stdin: ReadStream): { stop(): void } {
+export function guardUnterminatedPaste(stdin: ReadStream): { stop(): void } {
   let isOpen = false;
   /** A marker may be split across two chunks. */
-  let before = '';
+  let previousTail = '';
   let timer: NodeJS.Timeout | null = null;
 
   const end = (more: string): void => {
     isOpen = false;
-    before = '';
+    previousTail = '';
     if (timer) clearTimeout(timer);
-    stdin.unshift(pasteEnd + more);
+    stdin.unshift(pasteEndSequence + more);
   };
 
   const onData = (chunk: string | Buffer): void => {
     const input = chunk.toString();
-    if (isOpen && input === interrupt) {
-      end(interrupt);
+    if (isOpen && input === ctrlCCharacter) {
+      end(ctrlCCharacter);
       return;
     }
-    const text = before + input;
-    before = text.slice(1 - pasteEnd.length);
-    const [started, ended] = [text.lastIndexOf(pasteStart), text.lastIndexOf(pasteEnd)];
+    const text = previousTail + input;
+    previousTail = text.slice(1 - pasteEndSequence.length);
+    const [started, ended] = [text.lastIndexOf(pasteStartSequence), text.lastIndexOf(pasteEndSequence)];
     const wasOpen = isOpen;
     if (started >= 0 || ended >= 0) isOpen = started > ended;
     // A single key press is not part of the paste, so it does not extend the timeout.
     if (wasOpen && isOpen && input.length === 1) return;
     if (timer) clearTimeout(timer);
-    timer = isOpen ? setTimeout(() => end(''), cutOffMs) : null;
+    timer = isOpen ? setTimeout(() => end(''), pasteTimeoutMs) : null;
   };
 
   stdin.on('data', onData);

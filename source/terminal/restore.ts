@@ -1,13 +1,13 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
 import { stopFocusReports } from './focus.ts';
-import { stopMouse } from './mouse.ts';
+import { disableMouseSequence } from './mouse.ts';
 
 /** This restores the terminal's normal state if Ink has failed to or there is no time to wait for it. */
 const restoreSequence = [
   '\x1b[?2026l', // Ends an interrupted synchronized update.
   '\x1b[?2004l', // Disables bracketed paste.
-  stopMouse,
+  disableMouseSequence,
   stopFocusReports,
   '\x1b[r', // Resets the scroll region.
   '\x1b[0m',
@@ -15,8 +15,8 @@ const restoreSequence = [
   '\x1b[?25h', // Shows the cursor.
 ].join('');
 
-const tries = 10;
-const betweenTriesMs = 20;
+const maxRestoreAttempts = 10;
+const retryDelayMs = 20;
 
 /**
  * Restores the terminal immediately and discards all later output, because Ink unmounts on exit and would paint its
@@ -25,17 +25,17 @@ const betweenTriesMs = 20;
  */
 export function restoreTerminal(): boolean {
   process.stdout.write = () => true;
-  let isTaken = true;
-  for (let i = 0; i < tries; i++) {
+  let isAccepted = true;
+  for (let i = 0; i < maxRestoreAttempts; i++) {
     try {
       writeSync(process.stdout.fd, restoreSequence);
-      isTaken = process.stdout.writableLength === 0;
+      isAccepted = process.stdout.writableLength === 0;
       break;
     } catch (error) {
       // Any other error means that the terminal is gone, so there is nothing to wait for.
-      isTaken = (error as NodeJS.ErrnoException).code !== 'EAGAIN';
-      if (isTaken) break;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, betweenTriesMs);
+      isAccepted = (error as NodeJS.ErrnoException).code !== 'EAGAIN';
+      if (isAccepted) break;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryDelayMs);
     }
   }
   try {
@@ -43,19 +43,19 @@ export function restoreTerminal(): boolean {
   } catch {
     // The terminal is gone.
   }
-  return isTaken;
+  return isAccepted;
 }
 
 /** Prints a message on stderr, unless stderr is a terminal that may be hung or closed. */
-export function printMessage(message: string, screenIsBack: boolean): void {
-  if (screenIsBack || !process.stderr.isTTY) process.stderr.write(`${message}\n`);
+export function printExitMessage(message: string, isScreenRestored: boolean): void {
+  if (isScreenRestored || !process.stderr.isTTY) process.stderr.write(`${message}\n`);
 }
 
 /**
  * Calls back once when the terminal is closed, that is, when its streams break (EIO, EPIPE) or end. The listeners also
  * stop those errors, including the ones from later writes, from becoming uncaught.
  */
-export function onceHungUp(onHangup: () => void): void {
+export function watchHangup(onHangup: () => void): void {
   let isReported = false;
   const report = () => {
     if (isReported) return;

@@ -1,16 +1,16 @@
 import { constants } from 'node:os';
 import { sanitizeText } from '../text/sanitize.ts';
 
-export type Reason =
+export type ShutdownReason =
   /** The user has quit, or the work is done. `message` stays on the terminal after the exit. */
   | { readonly kind: 'quit'; readonly exitCode: number; readonly message: string | null }
-  | { readonly kind: 'signal'; readonly signal: EndingSignal }
+  | { readonly kind: 'signal'; readonly signal: ExitSignal }
   /** The terminal went away without a signal, because its stream broke or ended. */
   | { readonly kind: 'hangup' }
   /** An unexpected error was thrown, possibly while rendering. */
   | { readonly kind: 'bug'; readonly error: unknown };
 
-export type EndingSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
+export type ExitSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /**
  * The phases run in this order. The screen comes first so that the user gets the terminal back, files come after the
@@ -19,13 +19,13 @@ export type EndingSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 export const cleanUpPhases = ['screen', 'processes', 'files', 'output'] as const;
 export type CleanUpPhase = (typeof cleanUpPhases)[number];
 
-interface CleanUp {
+interface CleanUpTask {
   readonly phase: CleanUpPhase;
   readonly run: () => unknown;
 }
 
 /** Only a clean-up that hangs takes this long. Processes get SIGTERM, and SIGKILL a second later. */
-const limits: Readonly<Record<CleanUpPhase, number>> = {
+const timeoutMsByPhase: Readonly<Record<CleanUpPhase, number>> = {
   screen: 1000,
   processes: 3000,
   files: 2000,
@@ -36,16 +36,16 @@ const limits: Readonly<Record<CleanUpPhase, number>> = {
  * A second signal forces the exit only if it comes at least this much later. One signal often arrives twice, because
  * npm forwards what its whole process group has already received.
  */
-const doubledSignalMs = 300;
+const duplicateSignalWindowMs = 300;
 
 /**
  * On quit, the program waits this long for a terminal that is not reading, as on a stalled connection. Otherwise the
  * shell would be left on the alternate screen. A second Ctrl+C ends the wait.
  */
-const unreadLimitMs = 60_000;
-const betweenRestoresMs = 100;
+const stalledTerminalTimeoutMs = 60_000;
+const restoreRetryDelayMs = 100;
 
-const endingSignals: readonly EndingSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+const exitSignals: readonly ExitSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /** This is EX_SOFTWARE in sysexits.h. */
 const bugExitCode = 70;
@@ -61,7 +61,7 @@ export interface ShutdownEffects {
   /** Restores the terminal immediately without Ink, and returns whether the terminal accepted the output. */
   restoreTerminal(): boolean;
   /** Prints an exit message. If `isScreenRestored` is false, the terminal may be closed or hang on a write. */
-  print(message: string, screenIsBack: boolean): void;
+  print(message: string, isScreenRestored: boolean): void;
   /** If this is true, stack traces are printed. */
   readonly debug: boolean;
 }
@@ -76,14 +76,14 @@ export interface Shutdown {
    * Starts a scope that can end before the program does.
    * @returns a function that runs and removes the clean-ups registered since this call
    */
-  beginPart(): () => Promise<void>;
+  startScope(): () => Promise<void>;
   /** Installs handlers so that signals and uncaught errors end the program cleanly. */
   listen(): void;
   /**
    * Starts the shutdown, and only the first reason counts. A second Ctrl+C or SIGTERM restores the terminal and forces
    * the exit.
    */
-  begin(reason: Reason): void;
+  begin(reason: ShutdownReason): void;
   /**
    * Ignores SIGINT while another program has the terminal, because Ctrl+C there reaches the whole process group.
    * SIGTERM and SIGHUP still apply, and so does SIGINT once the shutdown has started.
@@ -93,20 +93,20 @@ export interface Shutdown {
 
 /** Every exit goes through this, so that all exits clean up in the same way. */
 export function createShutdown(effects: ShutdownEffects): Shutdown {
-  const cleanUps: CleanUp[] = [];
+  const cleanUps: CleanUpTask[] = [];
   const errors: unknown[] = [];
-  let begun: number | null = null;
+  let startedAt: number | null = null;
   /** A scope's clean-up may still be running when the shutdown starts. */
-  let partEnd: Promise<unknown> = Promise.resolve();
-  let interruptsCountFrom = 0;
+  let scopeCleanUp: Promise<unknown> = Promise.resolve();
+  let ignoreInterruptsUntil = 0;
 
-  const begin = (reason: Reason) => {
-    if (begun === null) {
-      begun = performance.now();
-      void partEnd.then(() => end(effects, reason, cleanUps, errors));
-    } else if (isImpatient(reason, performance.now() - begun)) {
+  const begin = (reason: ShutdownReason) => {
+    if (startedAt === null) {
+      startedAt = performance.now();
+      void scopeCleanUp.then(() => cleanUpAndExit(effects, reason, cleanUps, errors));
+    } else if (shouldForceExit(reason, performance.now() - startedAt)) {
       effects.restoreTerminal();
-      effects.process.exit(exitCode(reason));
+      effects.process.exit(getExitCode(reason));
     } else if (reason.kind === 'bug') {
       errors.push(reason.error);
     }
@@ -114,43 +114,43 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
 
   return {
     onCleanUp: (phase, run) => cleanUps.push({ phase, run }),
-    beginPart() {
+    startScope() {
       const from = cleanUps.length;
       return async () => {
-        const ended = cleanUpAll(effects, cleanUps.splice(from), errors);
-        partEnd = ended;
+        const ended = runCleanUps(effects, cleanUps.splice(from), errors);
+        scopeCleanUp = ended;
         // If the screen's clean-up failed, nothing can be shown any more.
         if ((await ended).has('screen')) begin({ kind: 'bug', error: errors.at(-1) });
       };
     },
     listen: () =>
-      listenTo(effects.process, (reason) => {
+      listenForExitEvents(effects.process, (reason) => {
         const isInterrupt = reason.kind === 'signal' && reason.signal === 'SIGINT';
-        if (isInterrupt && begun === null && performance.now() < interruptsCountFrom) return;
+        if (isInterrupt && startedAt === null && performance.now() < ignoreInterruptsUntil) return;
         begin(reason);
       }),
     begin,
     async withInterruptsIgnored(run) {
-      interruptsCountFrom = Number.POSITIVE_INFINITY;
+      ignoreInterruptsUntil = Number.POSITIVE_INFINITY;
       try {
         return await run();
       } finally {
         // The Ctrl+C that ended the other program may arrive twice (see `duplicateSignalWindowMs`).
-        interruptsCountFrom = performance.now() + doubledSignalMs;
+        ignoreInterruptsUntil = performance.now() + duplicateSignalWindowMs;
       }
     },
   };
 }
 
 /** SIGHUP never forces the exit, because a closing window sends it several times without any user action. */
-function isImpatient(reason: Reason, elapsedMs: number): boolean {
-  return reason.kind === 'signal' && reason.signal !== 'SIGHUP' && elapsedMs >= doubledSignalMs;
+function shouldForceExit(reason: ShutdownReason, elapsedMs: number): boolean {
+  return reason.kind === 'signal' && reason.signal !== 'SIGHUP' && elapsedMs >= duplicateSignalWindowMs;
 }
 
-async function end(
+async function cleanUpAndExit(
   effects: ShutdownEffects,
-  reason: Reason,
-  cleanUps: readonly CleanUp[],
+  reason: ShutdownReason,
+  cleanUps: readonly CleanUpTask[],
   errors: unknown[],
 ): Promise<void> {
   // The shutdown may start in a key handler inside React, where unmounting the tree is unsafe.
@@ -161,54 +161,54 @@ async function end(
     return isRestored;
   };
   try {
-    const failed = await cleanUpAll({ restoreTerminal }, cleanUps, errors);
-    const screenIsBack = failed.has('screen')
-      ? reason.kind === 'quit' && (await restoreLate(restoreTerminal))
+    const failed = await runCleanUps({ restoreTerminal }, cleanUps, errors);
+    const isScreenRestored = failed.has('screen')
+      ? reason.kind === 'quit' && (await retryRestoreTerminal(restoreTerminal))
       : reason.kind !== 'hangup' && !failed.has('output');
-    for (const message of messages(reason, errors, effects.debug)) effects.print(message, screenIsBack);
+    for (const message of listExitMessages(reason, errors, effects.debug)) effects.print(message, isScreenRestored);
   } catch {
     // No message is possible without a terminal.
   } finally {
-    effects.process.exit(exitCode(reason));
+    effects.process.exit(getExitCode(reason));
   }
 }
 
 /** Restores the terminal as soon as it reads again, and returns whether that happened in time. */
-async function restoreLate(restoreTerminal: ShutdownEffects['restoreTerminal']): Promise<boolean> {
-  const until = performance.now() + unreadLimitMs;
+async function retryRestoreTerminal(restoreTerminal: ShutdownEffects['restoreTerminal']): Promise<boolean> {
+  const until = performance.now() + stalledTerminalTimeoutMs;
   while (performance.now() < until) {
     if (restoreTerminal()) return true;
-    await new Promise((resolve) => setTimeout(resolve, betweenRestoresMs));
+    await new Promise((resolve) => setTimeout(resolve, restoreRetryDelayMs));
   }
   return false;
 }
 
 /** Returns the phases that failed or hung, and adds their errors to `errors`. */
-async function cleanUpAll(
+async function runCleanUps(
   effects: Pick<ShutdownEffects, 'restoreTerminal'>,
-  cleanUps: readonly CleanUp[],
+  cleanUps: readonly CleanUpTask[],
   errors: unknown[],
 ): Promise<ReadonlySet<CleanUpPhase>> {
   const failed = new Set<CleanUpPhase>();
   for (const phase of cleanUpPhases) {
     for (const { run } of cleanUps.filter((cleanUp) => cleanUp.phase === phase)) {
-      if (!(await succeeds(phase, run, errors))) failed.add(phase);
+      if (!(await tryCleanUp(phase, run, errors))) failed.add(phase);
     }
     if (phase === 'screen' && failed.has(phase)) effects.restoreTerminal();
   }
   return failed;
 }
 
-function listenTo(process: ShutdownProcess, begin: (reason: Reason) => void): void {
-  for (const signal of endingSignals) process.on(signal, () => begin({ kind: 'signal', signal }));
+function listenForExitEvents(process: ShutdownProcess, begin: (reason: ShutdownReason) => void): void {
+  for (const signal of exitSignals) process.on(signal, () => begin({ kind: 'signal', signal }));
   process.on('uncaughtException', (error) => begin({ kind: 'bug', error }));
   process.on('unhandledRejection', (error) => begin({ kind: 'bug', error }));
 }
 
-async function succeeds(phase: CleanUpPhase, run: () => unknown, errors: unknown[]): Promise<boolean> {
+async function tryCleanUp(phase: CleanUpPhase, run: () => unknown, errors: unknown[]): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`Cleaning up (${phase}) took too long.`)), limits[phase]);
+    timer = setTimeout(() => reject(new Error(`Cleaning up (${phase}) took too long.`)), timeoutMsByPhase[phase]);
   });
   try {
     await Promise.race([run(), limit]);
@@ -221,24 +221,24 @@ async function succeeds(phase: CleanUpPhase, run: () => unknown, errors: unknown
   }
 }
 
-function exitCode(reason: Reason): number {
+function getExitCode(reason: ShutdownReason): number {
   if (reason.kind === 'quit') return reason.exitCode;
   if (reason.kind === 'signal') return 128 + constants.signals[reason.signal];
   return reason.kind === 'hangup' ? 128 + constants.signals.SIGHUP : bugExitCode;
 }
 
-function messages(reason: Reason, errors: readonly unknown[], debug: boolean): string[] {
+function listExitMessages(reason: ShutdownReason, errors: readonly unknown[], debug: boolean): string[] {
   const lines: string[] = [];
   if (reason.kind === 'quit' && reason.message !== null) lines.push(reason.message);
   if (reason.kind === 'bug') {
-    lines.push(`talos-tui stopped because of an internal error: ${describe(reason.error, debug)}`);
+    lines.push(`talos-tui stopped because of an internal error: ${describeError(reason.error, debug)}`);
     if (!debug) lines.push('Start it with --debug to see where. Please report it.');
   }
-  if (debug) lines.push(...errors.map((error) => `While exiting: ${describe(error, debug)}`));
+  if (debug) lines.push(...errors.map((error) => `While exiting: ${describeError(error, debug)}`));
   return lines.map(sanitizeText);
 }
 
-function describe(error: unknown, debug: boolean): string {
+function describeError(error: unknown, debug: boolean): string {
   if (!(error instanceof Error)) return String(error);
   return (debug && error.stack) || error.message;
 }

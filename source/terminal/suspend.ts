@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { keepFromBlocking } from './output.ts';
+import { setNonBlocking } from './output.ts';
 
 /** Ink's `suspendTerminal` (from `useApp`), which releases the terminal, runs the callback and repaints. */
 export type SuspendTerminal = (callback: () => Promise<void>) => Promise<void>;
@@ -14,7 +14,7 @@ export interface SuspensionEffects {
   /** Calls back once when the terminal has accepted everything written. */
   onceDrained(callback: () => void): void;
   /** Stops reading keys until Ink listens again. */
-  leaveInput(): void;
+  pauseInput(): void;
   /** Makes the streams non-blocking again after another program has used the terminal. */
   takeBack(): void;
 }
@@ -38,10 +38,10 @@ export interface Suspension {
  * talos-tui`), so SIGCONT may never come. A process that did stop does not notice this timeout. The timer also keeps
  * Node alive, which nothing else may do while stdin is paused.
  */
-const notStoppedMs = 200;
+const continueTimeoutMs = 200;
 
 /** This limits the wait for the terminal to accept the escape sequences that release it. */
-const drainLimitMs = 1000;
+const drainTimeoutMs = 1000;
 
 /**
  * Implements Ctrl+Z and `fg`. In raw mode Ctrl+Z sends no SIGTSTP, so the caller must call `suspend` on that key. Every
@@ -49,15 +49,15 @@ const drainLimitMs = 1000;
  * the screen.
  */
 export function createSuspension(suspendTerminal: SuspendTerminal, effects: SuspensionEffects): Suspension {
-  let suspended = false;
+  let isSuspended = false;
 
   const run = async (callback: () => Promise<void>) => {
-    if (suspended) return;
-    suspended = true;
+    if (isSuspended) return;
+    isSuspended = true;
     try {
       await suspendTerminal(callback);
     } finally {
-      suspended = false;
+      isSuspended = false;
       effects.readSize();
     }
   };
@@ -67,28 +67,28 @@ export function createSuspension(suspendTerminal: SuspendTerminal, effects: Susp
   return {
     suspend: () =>
       run(async () => {
-        await drained(effects);
-        await continued(effects);
+        await waitForDrain(effects);
+        await stopUntilContinued(effects);
       }),
     handOver: (callback) =>
       run(async () => {
-        await drained(effects);
-        effects.leaveInput();
+        await waitForDrain(effects);
+        effects.pauseInput();
         try {
           await callback();
         } finally {
           effects.takeBack();
         }
       }),
-    isSuspended: () => suspended,
+    isSuspended: () => isSuspended,
     close: unsubscribe,
   };
 }
 
 /** Output that is still pending when the process stops would stay in memory until it continues. */
-function drained(effects: SuspensionEffects): Promise<void> {
+function waitForDrain(effects: SuspensionEffects): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, drainLimitMs);
+    const timer = setTimeout(resolve, drainTimeoutMs);
     effects.onceDrained(() => {
       clearTimeout(timer);
       resolve();
@@ -96,20 +96,20 @@ function drained(effects: SuspensionEffects): Promise<void> {
   });
 }
 
-function continued(effects: SuspensionEffects): Promise<void> {
+function stopUntilContinued(effects: SuspensionEffects): Promise<void> {
   return new Promise((resolve) => {
     const finish = () => {
       clearTimeout(timer);
       unsubscribe();
       resolve();
     };
-    const timer = setTimeout(finish, notStoppedMs);
+    const timer = setTimeout(finish, continueTimeoutMs);
     const unsubscribe = effects.onContinued(finish);
     effects.stopGroup();
   });
 }
 
-export function suspensionEffects(onceDrained: SuspensionEffects['onceDrained']): SuspensionEffects {
+export function createSuspensionEffects(onceDrained: SuspensionEffects['onceDrained']): SuspensionEffects {
   return {
     // The whole group must stop, or npm and its shell would keep waiting in the foreground with no prompt.
     stopGroup: () => process.kill(0, 'SIGTSTP'),
@@ -121,9 +121,9 @@ export function suspensionEffects(onceDrained: SuspensionEffects['onceDrained'])
     readSize: () => process.kill(process.pid, 'SIGWINCH'),
     onceDrained,
     // Ink removes only its own listener. The others would keep reading and steal keys from the other program.
-    leaveInput: () => process.stdin.pause(),
+    pauseInput: () => process.stdin.pause(),
     takeBack: () => {
-      for (const stream of [process.stdin, process.stdout, process.stderr]) keepFromBlocking(stream);
+      for (const stream of [process.stdin, process.stdout, process.stderr]) setNonBlocking(stream);
     },
   };
 }

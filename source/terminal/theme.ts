@@ -1,12 +1,12 @@
-import { type Style, type Theme, withSgr } from './painter/line.ts';
+import { applySgr, type SgrStyle, type Theme } from './painter/line.ts';
 
-export type Background = 'dark' | 'light';
+export type BackgroundBrightness = 'dark' | 'light';
 
 /**
  * These codes only identify the colours (and `faint`) that the UI uses. The theme decides which codes the terminal
  * actually receives.
  */
-const colourNames = {
+const sgrCodeByColour = {
   faint: '2',
   red: '31',
   green: '32',
@@ -22,10 +22,12 @@ const colourNames = {
 } as const;
 
 /** The values are indices into the 256-colour table, which is the same in all terminals. */
-type Palette = Readonly<Record<keyof typeof colourNames, number>>;
+type Palette = Readonly<Record<keyof typeof sgrCodeByColour, number>>;
 
 /** `test/terminal/theme.test.ts` checks the contrast of these palettes. */
-export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Record<Background, Palette>>>> = {
+export const palettesByContrast: Readonly<
+  Record<'normal' | 'high-contrast', Readonly<Record<BackgroundBrightness, Palette>>>
+> = {
   normal: {
     dark: {
       faint: 248,
@@ -89,10 +91,12 @@ export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Reco
 };
 
 /** The selected row is only a shade off the background, so that its text colours can stay unchanged. */
-export const tints: Readonly<Record<Background, number>> = { dark: 237, light: 254 };
+export const selectionTints: Readonly<Record<BackgroundBrightness, number>> = { dark: 237, light: 254 };
 
 /** With high contrast, the selected row is a bar that uses the colours of the opposite palette. */
-export const bars: Readonly<Record<Background, { readonly text: number; readonly background: number }>> = {
+export const highContrastSelections: Readonly<
+  Record<BackgroundBrightness, { readonly text: number; readonly background: number }>
+> = {
   dark: { text: 16, background: 255 },
   light: { text: 231, background: 236 },
 };
@@ -100,85 +104,105 @@ export const bars: Readonly<Record<Background, { readonly text: number; readonly
 export const themeNames = ['auto', 'dark', 'light', 'high-contrast'] as const;
 export type ThemeName = (typeof themeNames)[number];
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** The UI marks the selected row with a blue background, which it uses for nothing else. Themes replace it. */
-const bar = '44';
+const selectedRowCode = '44';
 /** A selected row with a problem has a red or yellow background code, which maps to the matching text colour. */
-const problemBars: Replacements = { 41: colourNames.red, 43: colourNames.yellow };
+const textCodeByProblemRowCode: SgrReplacements = { 41: sgrCodeByColour.red, 43: sgrCodeByColour.yellow };
 /** A magenta background marks the part of the selected row that keeps its colours even if the rest cannot. */
-const tint = '45';
+const selectionTintCode = '45';
 
 /** Maps SGR parameters to replacements. Unlisted parameters are unchanged, and an empty replacement drops one. */
-type Replacements = Readonly<Record<string, string>>;
+type SgrReplacements = Readonly<Record<string, string>>;
 
 /**
  * @param start - the selected row's base style, applied before its own colours
  * @param problems - replaces the background of a row with a problem; by default it looks like other rows
  */
-function themeFrom(usual: Replacements, selected: Replacements, start: string, problems: Replacements = {}): Theme {
-  const known = new Map<Style, Style>();
-  const replaced = (style: Style): Style => {
+function createTheme(
+  normal: SgrReplacements,
+  selected: SgrReplacements,
+  start: string,
+  problems: SgrReplacements = {},
+): Theme {
+  const cache = new Map<SgrStyle, SgrStyle>();
+  const replaceStyle = (style: SgrStyle): SgrStyle => {
     const parameters = style.split(';');
-    const isSelected = parameters.some((one) => one === bar || one in problemBars);
+    const isSelected = parameters.some((one) => one === selectedRowCode || one in textCodeByProblemRowCode);
     const all = parameters.map((one) => {
-      if (one in problemBars) return problems[one] ?? selected[bar];
-      return (isSelected ? selected : usual)[one] ?? (one === tint ? '' : one);
+      if (one in textCodeByProblemRowCode) return problems[one] ?? selected[selectedRowCode];
+      return (isSelected ? selected : normal)[one] ?? (one === selectionTintCode ? '' : one);
     });
-    return withSgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
+    return applySgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
   };
   return (style) => {
     if (style === '') return style;
-    const result = known.get(style) ?? replaced(style);
-    known.set(style, result);
+    const result = cache.get(style) ?? replaceStyle(style);
+    cache.set(style, result);
     return result;
   };
 }
 
-const paletteToReplacements = (palette: Palette): Replacements =>
+const paletteToReplacements = (palette: Palette): SgrReplacements =>
   Object.fromEntries(
-    Object.entries(colourNames).map(([name, parameter]) => [parameter, `38;5;${palette[name as keyof Palette]}`]),
+    Object.entries(sgrCodeByColour).map(([name, parameter]) => [parameter, `38;5;${palette[name as keyof Palette]}`]),
   );
 
-const noColours: Replacements = Object.fromEntries(Object.values(colourNames).map((one) => [one, '']));
+const noColourReplacements: SgrReplacements = Object.fromEntries(
+  Object.values(sgrCodeByColour).map((one) => [one, '']),
+);
 
 /** Colours would appear as blocks in an inverse row, so they are dropped. Search matches are underlined. */
-const inInverse: Replacements = { ...noColours, [bar]: '', 7: '4' };
+const inverseRowReplacements: SgrReplacements = { ...noColourReplacements, [selectedRowCode]: '', 7: '4' };
 
 /** This uses the sixteen colours that users can configure in their terminal. */
-const ownColours = themeFrom({}, inInverse, '7', problemBars);
-const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, inInverse, '7', problemBars);
+const basicColourTheme = createTheme({}, inverseRowReplacements, '7', textCodeByProblemRowCode);
+const basicHighContrastTheme = createTheme(
+  { [sgrCodeByColour.faint]: '', [sgrCodeByColour.gray]: '' },
+  inverseRowReplacements,
+  '7',
+  textCodeByProblemRowCode,
+);
 
-const withoutColours = themeFrom(noColours, inInverse, '7');
+const monochromeTheme = createTheme(noColourReplacements, inverseRowReplacements, '7');
 
 /** A VT100 cannot turn off a single attribute. */
-const withoutStyles: Theme = () => '';
+const unstyledTheme: Theme = () => '';
 
-const has256Colours = ({ TERM = '', COLORTERM = '' }: Environment): boolean =>
+const has256Colours = ({ TERM = '', COLORTERM = '' }: EnvironmentVariables): boolean =>
   COLORTERM !== '' || /256|direct|kitty|ghostty|alacritty|foot|wezterm|contour/.test(TERM);
 
 /** If `background` is null (unknown), the terminal's own colours are the best guess. */
-export function resolveTheme(name: ThemeName, background: Background | null, environment: Environment): Theme {
-  if (/^vt\d/.test(environment.TERM ?? '')) return withoutStyles;
-  if (environment.NO_COLOR) return withoutColours;
-  const on = name === 'dark' || name === 'light' ? name : background;
-  if (on === null || !has256Colours(environment)) {
-    return name === 'high-contrast' ? ownStrongColours : ownColours;
+export function resolveTheme(
+  name: ThemeName,
+  background: BackgroundBrightness | null,
+  environment: EnvironmentVariables,
+): Theme {
+  if (/^vt\d/.test(environment.TERM ?? '')) return unstyledTheme;
+  if (environment.NO_COLOR) return monochromeTheme;
+  const brightness = name === 'dark' || name === 'light' ? name : background;
+  if (brightness === null || !has256Colours(environment)) {
+    return name === 'high-contrast' ? basicHighContrastTheme : basicColourTheme;
   }
   if (name !== 'high-contrast') {
-    const behind = `48;5;${tints[on]}`;
-    const colours = { ...paletteToReplacements(palettes.normal[on]), [bar]: behind, [tint]: behind };
-    return themeFrom(colours, colours, '');
+    const backgroundCode = `48;5;${selectionTints[brightness]}`;
+    const colours = {
+      ...paletteToReplacements(palettesByContrast.normal[brightness]),
+      [selectedRowCode]: backgroundCode,
+      [selectionTintCode]: backgroundCode,
+    };
+    return createTheme(colours, colours, '');
   }
-  const { dark, light } = palettes[name];
-  const { text, background: behind } = bars[on];
-  const [usual, opposite] = on === 'dark' ? [dark, light] : [light, dark];
-  const selected = { ...paletteToReplacements(opposite), [bar]: '' };
-  return themeFrom(paletteToReplacements(usual), selected, `38;5;${text};48;5;${behind}`);
+  const { dark, light } = palettesByContrast[name];
+  const { text, background: backgroundCode } = highContrastSelections[brightness];
+  const [normal, opposite] = brightness === 'dark' ? [dark, light] : [light, dark];
+  const selected = { ...paletteToReplacements(opposite), [selectedRowCode]: '' };
+  return createTheme(paletteToReplacements(normal), selected, `38;5;${text};48;5;${backgroundCode}`);
 }
 
 /** `colour` is the response to OSC 11, e.g. `rgb:1e1e/1e1e/1e1e`, with 1 to 4 digits per channel. */
-export function classifyBackgroundColour(colour: string): Background | null {
+export function classifyBackgroundColour(colour: string): BackgroundBrightness | null {
   const parts = /^rgba?:([\da-f]{1,4})\/([\da-f]{1,4})\/([\da-f]{1,4})/i.exec(colour)?.slice(1);
   if (!parts) return null;
   const [red = 0, green = 0, blue = 0] = parts.map((part) => Number.parseInt(part, 16) / (16 ** part.length - 1));
@@ -186,7 +210,7 @@ export function classifyBackgroundColour(colour: string): Background | null {
 }
 
 /** Some terminals set a variable like `COLORFGBG=15;0`, whose last number is the background colour. */
-export function backgroundHint({ COLORFGBG = '' }: Environment): Background | null {
+export function guessBackgroundFromEnv({ COLORFGBG = '' }: EnvironmentVariables): BackgroundBrightness | null {
   const number = /;(\d+)$/.exec(COLORFGBG)?.[1];
   if (number === undefined) return null;
   return ['7', '9', '10', '11', '12', '13', '14', '15'].includes(number) ? 'light' : 'dark';

@@ -1,11 +1,11 @@
-type Decoded = { readonly text: string } | { readonly problem: string };
+type DecodeResult = { readonly text: string } | { readonly problem: string };
 
-const byMark: readonly (readonly [string, readonly number[]])[] = [
+const byteOrderMarks: readonly (readonly [string, readonly number[]])[] = [
   ['utf-16le', [0xff, 0xfe]],
   ['utf-16be', [0xfe, 0xff]],
 ];
 
-function decode(bytes: Uint8Array, encoding: string): string | null {
+function tryDecode(bytes: Uint8Array, encoding: string): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
@@ -14,11 +14,11 @@ function decode(bytes: Uint8Array, encoding: string): string | null {
 }
 
 /** Lines count from 1. Splitting at 0x0a is safe because that byte never occurs inside a UTF-8 character. */
-function brokenLine(bytes: Uint8Array): number {
+function findInvalidUtf8Line(bytes: Uint8Array): number {
   let [line, start] = [1, 0];
   for (;;) {
     const end = bytes.indexOf(0x0a, start);
-    if (end === -1 || decode(bytes.subarray(start, end), 'utf-8') === null) return line;
+    if (end === -1 || tryDecode(bytes.subarray(start, end), 'utf-8') === null) return line;
     [line, start] = [line + 1, end + 1];
   }
 }
@@ -27,18 +27,18 @@ function brokenLine(bytes: Uint8Array): number {
  * Decodes a user's file as UTF-8, or as UTF-16 if a byte order mark says so, as in files saved on Windows. The mark is
  * stripped. Go reads YAML the same way.
  */
-export function decodeText(bytes: Uint8Array): Decoded {
-  const marked = byMark.find(([, mark]) => mark.every((byte, index) => bytes[index] === byte));
-  const text = decode(bytes, marked?.[0] ?? 'utf-8');
+export function decodeText(bytes: Uint8Array): DecodeResult {
+  const marked = byteOrderMarks.find(([, mark]) => mark.every((byte, index) => bytes[index] === byte));
+  const text = tryDecode(bytes, marked?.[0] ?? 'utf-8');
   if (text?.includes('\0')) {
     return { problem: marked ? 'it is not text' : 'it is not text, or UTF-16 without a byte order mark' };
   }
   if (text !== null) return { text };
-  return { problem: marked ? 'it is not valid UTF-16' : `line ${brokenLine(bytes)} is not valid UTF-8` };
+  return { problem: marked ? 'it is not valid UTF-16' : `line ${findInvalidUtf8Line(bytes)} is not valid UTF-8` };
 }
 
 /** These errors are invisible in an editor or come from pasting. They are searched for in the reported line. */
-const causes: readonly (readonly [RegExp, string])[] = [
+const yamlErrorHints: readonly (readonly [RegExp, string])[] = [
   [/^\s*```/, 'remove the ``` lines of Markdown'],
   [/\u00a0/, 'it has a no-break space: type the space again'],
   [/^ *\t/, 'indent it with spaces, not tabs'],
@@ -54,7 +54,7 @@ export function describeYamlError(
 ): string {
   const line = text.slice(0, pos[0]).split('\n').length;
   if (code === 'DUPLICATE_KEY') return `has a duplicate key at line ${line}`;
-  const written = text.split('\n', line).at(-1) ?? '';
-  const cause = causes.find(([pattern]) => pattern.test(written))?.[1];
+  const lineText = text.split('\n', line).at(-1) ?? '';
+  const cause = yamlErrorHints.find(([pattern]) => pattern.test(lineText))?.[1];
   return `is not valid YAML at line ${line}${cause === undefined ? '' : `: ${cause}`}`;
 }

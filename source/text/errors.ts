@@ -21,7 +21,7 @@ export class AppError extends Error {
 }
 
 /** Puts the hint on a separate line. The result is not sanitised. */
-export function explained({ message, hint }: AppError): string {
+export function formatAppError({ message, hint }: AppError): string {
   return `talos-tui: ${message}${hint ? `\n→ ${hint}` : ''}`;
 }
 

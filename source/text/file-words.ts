@@ -55,24 +55,24 @@ export function explainError(error: unknown): string {
 
 /** Like `explainError`, for a message from another talos-tui process, such as "spawn make ENOENT". */
 export function explainErrorMessage(words: string): string {
-  const [, program, ofProgram, ofFile] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
-  const code = ofProgram ?? ofFile;
+  const [, program, spawnCode, fileCode] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
+  const code = spawnCode ?? fileCode;
   if (code === undefined) return sanitizeLine(words);
   const reason = explainError(Object.assign(new Error(words), { code }));
   return program === undefined ? reason : sanitizeLine(`${program}: ${reason}`);
 }
 
 /** Abbreviates the home folder to `~` and removes control characters. */
-export function shownPath(path: string, homeDirectory: string): string {
+export function formatDisplayPath(path: string, homeDirectory: string): string {
   const isInHome = path === homeDirectory || path.startsWith(`${homeDirectory}/`);
   return sanitizeLine(isInHome ? `~${path.slice(homeDirectory.length)}` : path);
 }
 
-export function fileNamePart(text: string): string {
+export function toFileNamePart(text: string): string {
   return text.replace(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80);
 }
 
 /** The time is in UTC, so that file names sort chronologically. */
-export function timePart(at: number): string {
+export function formatFileTimestamp(at: number): string {
   return new Date(at).toISOString().replaceAll(':', '-');
 }

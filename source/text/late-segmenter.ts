@@ -1,9 +1,9 @@
-import { isPlain } from './plain.ts';
+import { isSingleWidthText } from './plain.ts';
 
 // The build replaces `Intl.Segmenter` with the class below everywhere except here.
 const { Segmenter } = Intl;
 
-class Characters implements Intl.Segments {
+class PlainTextSegments implements Intl.Segments {
   readonly #text: string;
 
   constructor(text: string) {
@@ -24,12 +24,12 @@ class Characters implements Intl.Segments {
 
 /** A grapheme segmenter that creates the real `Intl.Segmenter` (25 ms to load) only when a text needs it. */
 export class LateSegmenter {
-  #whole: Intl.Segmenter | null = null;
+  #segmenter: Intl.Segmenter | null = null;
 
   segment(text: string): Intl.Segments {
     // Every character of an escape sequence is also a segment of its own.
-    if (isPlain(text.replaceAll('\u001b', ''))) return new Characters(text);
-    this.#whole ??= new Segmenter(undefined, { granularity: 'grapheme' });
-    return this.#whole.segment(text);
+    if (isSingleWidthText(text.replaceAll('\u001b', ''))) return new PlainTextSegments(text);
+    this.#segmenter ??= new Segmenter(undefined, { granularity: 'grapheme' });
+    return this.#segmenter.segment(text);
   }
 }

@@ -9,33 +9,36 @@ import { displayWidth } from './width.ts';
  */
 
 /** This matches ESC [ … or its 8-bit form, even if it is incomplete (ECMA-48, 5.4). */
-const controlSequence = String.raw`(?:\x1b\[|\x9b)[\x30-\x3f]*[\x20-\x2f]*[\x40-\x7e]?`;
+const csiRegexSource = String.raw`(?:\x1b\[|\x9b)[\x30-\x3f]*[\x20-\x2f]*[\x40-\x7e]?`;
 
 /**
  * This matches OSC, DCS, SOS, PM and APC up to the terminator. Terminals also abort such a string at CAN, SUB or ESC.
  * An unterminated string ends with its line, so that it cannot swallow the next line.
  */
-const controlString = String.raw`(?:\x1b[\]PX^_]|[\x90\x98\x9d\x9e\x9f])[^\x07\x18\x1a\x1b\x9c\r\n]*(?:\x1b\\|[\x07\x9c])?`;
+const controlStringRegexSource = String.raw`(?:\x1b[\]PX^_]|[\x90\x98\x9d\x9e\x9f])[^\x07\x18\x1a\x1b\x9c\r\n]*(?:\x1b\\|[\x07\x9c])?`;
 
 /** This matches any other escape sequence, such as ESC ( B, and also a bare ESC. */
-const otherEscape = String.raw`\x1b[\x20-\x2f]*[\x30-\x7e]?`;
+const otherEscapeRegexSource = String.raw`\x1b[\x20-\x2f]*[\x30-\x7e]?`;
 
-const escapes = new RegExp(`${controlSequence}|${controlString}|${otherEscape}`, 'g');
+const escapeSequencePattern = new RegExp(
+  `${csiRegexSource}|${controlStringRegexSource}|${otherEscapeRegexSource}`,
+  'g',
+);
 
 /**
  * This matches controls and zero-width characters: bidi controls, zero-width spaces and joiners, the BOM, soft hyphens,
  * tags, variation selectors and Hangul fillers. Removing them splits joined emoji and makes text-or-emoji symbols
  * narrow. That is better than misaligned rows, as terminals disagree on the joined widths.
  */
-const invisible = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
+const invisibleCharPattern = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
-const invisibleButLineFeedAndTab = /(?![\n\t])[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
+const invisibleExceptLfTabPattern = /(?![\n\t])[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** This matches JavaScript's white space (including U+2028 and U+2029) and NEL. */
-const whiteSpaceRun = /[\s\x85]+/g;
+const whiteSpaceRunPattern = /[\s\x85]+/g;
 
 /** Printable ASCII with only single inner spaces needs no cleaning. */
-function isPlainLine(text: string): boolean {
+function isCleanLine(text: string): boolean {
   return !(/[^\x20-\x7e]/.test(text) || text.includes('  ') || text.startsWith(' ') || text.endsWith(' '));
 }
 
@@ -45,16 +48,16 @@ function isPlainLine(text: string): boolean {
  * The function is idempotent.
  */
 export function sanitizeLine(text: string): string {
-  if (isPlainLine(text)) return text;
+  if (isCleanLine(text)) return text;
   return (
     text
       .toWellFormed()
-      .replace(escapes, '')
+      .replace(escapeSequencePattern, '')
       // White space is collapsed before the controls are removed, so that line ends become spaces, and again
       // afterwards, because the removal can leave two spaces together.
-      .replace(whiteSpaceRun, ' ')
-      .replace(invisible, '')
-      .replace(whiteSpaceRun, ' ')
+      .replace(whiteSpaceRunPattern, ' ')
+      .replace(invisibleCharPattern, '')
+      .replace(whiteSpaceRunPattern, ' ')
       .trim()
   );
 }
@@ -73,10 +76,10 @@ export function sanitizeText(text: string): string {
   if (!/[^\x20-\x7e\n]/.test(text)) return text;
   const cleaned = text
     .toWellFormed()
-    .replace(escapes, '')
+    .replace(escapeSequencePattern, '')
     .replace(/\r\n?/g, '\n')
     .replace(/[\v\f\x85\u2028\u2029]/g, ' ')
-    .replace(invisibleButLineFeedAndTab, '');
+    .replace(invisibleExceptLfTabPattern, '');
   return cleaned.includes('\t') ? cleaned.split('\n').map(expandTabs).join('\n') : cleaned;
 }
 

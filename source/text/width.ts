@@ -1,79 +1,79 @@
 import stringWidth from 'string-width';
-import { isPlain } from './plain.ts';
+import { isSingleWidthText } from './plain.ts';
 
 /**
  * Widths are in terminal columns. All functions expect one line of sanitized text (source/text/sanitize.ts), without
  * controls or escape sequences.
  */
 
-const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
+const graphemeSegmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 const ellipsis = '…';
 
 /** A letter and its combining marks count as one grapheme. */
-export function graphemes(text: string): string[] {
-  if (isPlain(text)) return text.split('');
-  return Array.from(segmenter.segment(text), ({ segment }) => segment);
+export function splitGraphemes(text: string): string[] {
+  if (isSingleWidthText(text)) return text.split('');
+  return Array.from(graphemeSegmenter.segment(text), ({ segment }) => segment);
 }
 
 /** Returns the width in columns. CJK characters and emoji take 2, and combining marks take 0. */
 export function displayWidth(text: string): number {
-  return isPlain(text) ? text.length : stringWidth(text);
+  return isSingleWidthText(text) ? text.length : stringWidth(text);
 }
 
 /** Cuts the text between graphemes to fit `columns`, and ends it with `…` if anything was removed. */
-export function clip(text: string, columns: number): string {
+export function truncate(text: string, columns: number): string {
   if (columns <= 0) return '';
   // The extra character shows whether a combining mark follows the last one that fits. Checking only the head also
   // keeps a megabyte-long line cheap.
   const head = text.slice(0, columns + 1);
-  if (isPlain(head)) {
+  if (isSingleWidthText(head)) {
     return text.length <= columns ? text : head.slice(0, columns - 1) + ellipsis;
   }
-  return clipGraphemes(text, columns);
+  return truncateGraphemes(text, columns);
 }
 
 /** Joins the parts with ` · `, dropping trailing ones that do not fit. Only the first part is ever truncated. */
-export function fitParts([first = '', ...others]: readonly string[], columns: number): string {
+export function joinToFit([first = '', ...others]: readonly string[], columns: number): string {
   let line = first;
   for (const part of others) {
     const longer = `${line} · ${part}`;
     if (displayWidth(longer) > columns) break;
     line = longer;
   }
-  return clip(line, columns);
+  return truncate(line, columns);
 }
 
-function clipGraphemes(text: string, columns: number): string {
+function truncateGraphemes(text: string, columns: number): string {
   let width = 0;
-  let kept = 0;
-  for (const { segment, index } of segmenter.segment(text)) {
+  let cutIndex = 0;
+  for (const { segment, index } of graphemeSegmenter.segment(text)) {
     width += stringWidth(segment);
-    if (width > columns) return text.slice(0, kept) + ellipsis;
-    if (width <= columns - 1) kept = index + segment.length;
+    if (width > columns) return text.slice(0, cutIndex) + ellipsis;
+    if (width <= columns - 1) cutIndex = index + segment.length;
   }
   return text;
 }
 
 /** Cutting in the middle preserves the end, where numbered machine names differ. */
-export function clipMiddle(text: string, columns: number): string {
+export function truncateMiddle(text: string, columns: number): string {
   if (displayWidth(text) <= columns) return text;
-  const parts = graphemes(text);
-  const room = Math.max(0, columns - 1);
-  const end = takeColumns(parts.toReversed(), Math.floor(room / 2))
+  const parts = splitGraphemes(text);
+  const available = Math.max(0, columns - 1);
+  const end = takeColumns(parts.toReversed(), Math.floor(available / 2))
     .toReversed()
     .join('');
-  const start = takeColumns(parts, room - displayWidth(end)).join('');
+  const start = takeColumns(parts, available - displayWidth(end)).join('');
   return columns <= 0 ? '' : `${start}${ellipsis}${end}`;
 }
 
 /** Returns the leading parts that fit into `columns`. */
 function takeColumns(parts: readonly string[], columns: number): readonly string[] {
   let width = 0;
-  const over = parts.findIndex((part) => {
+  const overflowIndex = parts.findIndex((part) => {
     width += displayWidth(part);
     return width > columns;
   });
-  return over < 0 ? parts : parts.slice(0, over);
+  return overflowIndex < 0 ? parts : parts.slice(0, overflowIndex);
 }
 
 /** Adds spaces at the end up to `columns` columns; a wider text is left as it is. */
@@ -87,8 +87,8 @@ export function padStart(text: string, columns: number): string {
 }
 
 /** Truncates or pads the text to exactly `columns` columns. */
-export function toWidth(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
-  const clipped = clip(text, columns);
+export function fitToWidth(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
+  const clipped = truncate(text, columns);
   return align === 'left' ? padEnd(clipped, columns) : padStart(clipped, columns);
 }
 
@@ -107,7 +107,7 @@ interface ColumnSlice {
 export function sliceColumns(text: string, start: number, columns: number): ColumnSlice {
   // If all characters are one column wide, this prefix is enough, however long the line is. It has one extra character
   // because a combining mark may follow the last one.
-  if (isPlain(text.slice(0, start + columns + 1))) {
+  if (isSingleWidthText(text.slice(0, start + columns + 1))) {
     const from = Math.min(start, text.length);
     return { from, to: Math.min(text.length, start + columns), halfBefore: 0 };
   }
@@ -115,7 +115,7 @@ export function sliceColumns(text: string, start: number, columns: number): Colu
   let from = -1;
   let to = 0;
   let halfBefore = 0;
-  for (const { segment, index } of segmenter.segment(text)) {
+  for (const { segment, index } of graphemeSegmenter.segment(text)) {
     const width = stringWidth(segment);
     if (from < 0 && column >= start) {
       from = index;
@@ -134,7 +134,7 @@ function splitLongWord(word: string, columns: number): readonly string[] {
   if (displayWidth(word) <= columns) return [word];
   const parts: string[] = [];
   let part = '';
-  for (const grapheme of graphemes(word)) {
+  for (const grapheme of splitGraphemes(word)) {
     if (part !== '' && displayWidth(part + grapheme) > columns) {
       parts.push(part);
       part = '';
@@ -157,7 +157,7 @@ export function wrapWords(text: string, columns: number): readonly string[] {
       line = word;
     }
   }
-  return [...lines, clip(line, width)];
+  return [...lines, truncate(line, width)];
 }
 
 /**
@@ -165,9 +165,9 @@ export function wrapWords(text: string, columns: number): readonly string[] {
  * @param rows - the header, followed by the data rows
  * @param alignments - `right` for numeric columns
  */
-export function plainTable(
+export function formatPlainTable(
   rows: readonly (readonly string[])[],
-  aligned: readonly ('right' | undefined)[] = [],
+  alignments: readonly ('right' | undefined)[] = [],
 ): readonly string[] {
   const columns = Math.max(0, ...rows.map((row) => row.length));
   const widths = Array.from({ length: columns }, (_, at) =>
@@ -175,7 +175,7 @@ export function plainTable(
   );
   return rows.map((row) =>
     row
-      .map((cell, at) => toWidth(cell, widths[at] ?? 0, aligned[at]))
+      .map((cell, at) => fitToWidth(cell, widths[at] ?? 0, alignments[at]))
       .join('  ')
       .trimEnd(),
   );

@@ -79,7 +79,7 @@ export async function runDeployScreen({ source, shutdown, ...options }: DeploySc
     archive: createArchive(0),
     onShowLogs: ignore,
     readContainers: async () => [],
-    takeAway: () => still<ExportSource>(),
+    exporter: () => still<ExportSource>(),
     faults: null,
     warnings: [],
     remembered: {},

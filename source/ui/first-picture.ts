@@ -1,5 +1,5 @@
 import type { FirstState, Remembered } from '../domain/node.ts';
-import { clip, displayWidth, toWidth } from '../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../text/width.ts';
 import { type ColumnName, columnSpaces, headingLine, markWidth, placeNodeColumns } from './format/columns.ts';
 
 export interface FirstPicture {
@@ -47,14 +47,14 @@ export function firstPicture(picture: FirstPicture): string {
       address,
       role: role === 'controlplane' ? 'control plane' : role,
     };
-    const cells = left.map(({ name, width }) => toWidth(texts[name] ?? '', width) + columnSpaces);
-    const before = clip(' '.repeat(markWidth) + cells.join(''), columns);
+    const cells = left.map(({ name, width }) => fitToWidth(texts[name] ?? '', width) + columnSpaces);
+    const before = truncate(' '.repeat(markWidth) + cells.join(''), columns);
     const state = formatNodeState(states.get(address));
-    const shown = clip(state.text, columns - displayWidth(before));
+    const shown = truncate(state.text, columns - displayWidth(before));
     return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });
   const count = `${nodes.length} node${nodes.length === 1 ? '' : 's'}`;
   const doing = states.size === 0 ? 'connecting' : 'loading';
-  const top = [clip(` ${context} · ${count} · ${doing}`, columns), dim(clip(headingLine(placed), columns))];
+  const top = [truncate(` ${context} · ${count} · ${doing}`, columns), dim(truncate(headingLine(placed), columns))];
   return [...top, ...lines].slice(0, rows).join('\n');
 }

@@ -90,7 +90,7 @@ export interface ScreenOptions {
   /** This is called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
-  readonly takeAway: ExportSource;
+  readonly exporter: ExportSource;
   readonly faults: Faults | null;
   readonly upgrade: UpgradeSource;
   readonly sources: PageSources;
@@ -167,7 +167,7 @@ function openAtStart(screen: Screen): void {
 
 /** Updates the prompt guard, the marks and the followed logs after every change. */
 function followChanges(screen: Screen, { cluster, upgrade, sources, later }: ScreenOptions): Guard {
-  const { view, retarget } = screen;
+  const { view, syncLogs: retarget } = screen;
   const guard = createGuard({
     view,
     run: upgrade.run,
@@ -246,7 +246,7 @@ function createNoticeReader(
 
 /** Builds the object that the key handlers act on. */
 export function makeScreen(options: ScreenOptions): Screen {
-  const { cluster, log, archive, faults, upgrade, size, readContainers, takeAway, now, later } = options;
+  const { cluster, log, archive, faults, upgrade, size, readContainers, exporter: takeAway, now, later } = options;
   const { keys = {}, start = {}, deploy = null } = options;
   const view = createViewStore();
   view.setState((state) => ({ ...start, upgrade: { ...state.upgrade, choices: upgrade.defaults } }));
@@ -309,7 +309,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     logSize,
     choices: () => choicesIn(cluster.getState(), selectedNode()?.address ?? null, view.getState()),
     readContainers,
-    takeAway,
+    exporter: takeAway,
     nodeName,
     ...buildKeyBindings(keys, deploy !== null),
     cluster: cluster.getState,
@@ -319,12 +319,12 @@ export function makeScreen(options: ScreenOptions): Screen {
     notice,
     now,
     later,
-    dropsKey: () => guard.drops() || questions.drops(),
-    pageClosed: (page) => pages[page].onClose?.(screen),
+    shouldDropKey: () => guard.drops() || questions.drops(),
+    onPageClosed: (page) => pages[page].onClose?.(screen),
     showNote: (note) => view.setState({ note }),
     layout,
     dialogOverflow: () => Math.max(0, contentHeight(screen, size().columns) - dialogRoom(layout().page)),
-    retarget,
+    syncLogs: retarget,
     refresh: options.refresh,
     quit: options.quit,
     suspend: options.suspend,

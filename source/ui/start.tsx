@@ -3,12 +3,12 @@ import { render } from 'ink';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
 import type { OwnKeys } from '../domain/own-keys.ts';
-import { createCommitGate } from '../terminal/commit-gate.ts';
+import { createThrottledStore } from '../terminal/commit-gate.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
-import { onResized, type TerminalOutput } from '../terminal/output.ts';
-import { guardPaste } from '../terminal/paste-guard.ts';
+import { type TerminalOutput, watchResize } from '../terminal/output.ts';
+import { guardUnterminatedPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
-import { createSuspension, type Suspension, suspensionEffects } from '../terminal/suspend.ts';
+import { createSuspension, createSuspensionEffects, type Suspension } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
 import type { DataSource, PageSources } from './core/data-sources.ts';
 import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
@@ -45,7 +45,7 @@ export interface StartOptions {
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
-  readonly takeAway: (handOver: TerminalHandOver) => ExportSource;
+  readonly exporter: (handOver: TerminalHandOver) => ExportSource;
   /** This is null on a real cluster. */
   readonly faults: Faults | null;
   /** This provides the wizard's plans. Its survey has no rate limit. */
@@ -115,7 +115,7 @@ function openGates(options: StartOptions) {
   };
   const intervalMs = (): number => Math.max(dataIntervalMs, options.terminal.paintIntervalMs());
   const paced = <S,>(source: DataSource<S>, minimumIntervalMs = intervalMs) =>
-    createCommitGate(source, { ...pace, minimumIntervalMs });
+    createThrottledStore(source, { ...pace, minimumIntervalMs });
   const cluster = paced(options.cluster);
   const log = paced(
     options.log,
@@ -197,7 +197,7 @@ export function startScreen(options: StartOptions): StartedScreen {
     archive: options.archive,
     showLogs: options.onShowLogs,
     readContainers: options.readContainers,
-    takeAway: options.takeAway(async (callback) => suspension?.handOver(callback)),
+    exporter: options.exporter(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,
     upgrade: { ...options.upgrade, survey: gates.survey, run: { ...options.upgrade.run, ...gates.run } },
     sources: throttlePageSources(sources, gates),
@@ -231,14 +231,14 @@ export function startScreen(options: StartOptions): StartedScreen {
         onSuspender={(suspend) => {
           suspension ??= createSuspension(
             (callback) => terminal.lend(() => suspend(callback)),
-            suspensionEffects(output.onceDrained),
+            createSuspensionEffects(output.onceDrained),
           );
         }}
       />
     </StoresProvider>
   );
   const instance = render(app, inkOptions(terminal));
-  const pasteGuard = guardPaste(stdin);
+  const pasteGuard = guardUnterminatedPaste(stdin);
   instance.waitUntilExit().catch(onCrash);
 
   let isOpen = true;
@@ -249,7 +249,7 @@ export function startScreen(options: StartOptions): StartedScreen {
       setTimeout(repaint, resizeRetryIntervalMs);
       return;
     }
-    screen.retarget();
+    screen.syncLogs();
     terminal.repaint();
   };
   const stopMouse = followMouse(screen, terminal, options.mouse);
@@ -257,7 +257,7 @@ export function startScreen(options: StartOptions): StartedScreen {
     sources.meters.setFocus(hasFocus);
     if (hasFocus) gates.endRest();
   });
-  const stopWatching = onResized(terminal.forget, repaint);
+  const stopWatching = watchResize(terminal.forget, repaint);
   // The first frame shows the nodes, because it must not wait for a page.
   setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameMs);
 

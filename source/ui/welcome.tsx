@@ -4,7 +4,7 @@ import { createContext, type ReactElement, type ReactNode, useContext } from 're
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
-import { displayWidth, toWidth, wrapWords } from '../text/width.ts';
+import { displayWidth, fitToWidth, wrapWords } from '../text/width.ts';
 import { Lines, LineText } from './components/lines.tsx';
 import { splitInput } from './input/keys.ts';
 import { inkOptions } from './start.tsx';
@@ -23,14 +23,14 @@ const HeadingsContext = createContext<readonly string[]>([]);
  */
 function Cell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
   const width = useContext(WidthsContext)[column] ?? 0;
-  return <Text wrap="truncate">{` ${toWidth(String(children).trim(), width)} `}</Text>;
+  return <Text wrap="truncate">{` ${fitToWidth(String(children).trim(), width)} `}</Text>;
 }
 
 function Heading({ children }: { readonly children?: ReactNode }): ReactElement {
   const heading = String(children).trim();
   const column = useContext(HeadingsContext).indexOf(heading);
   const width = useContext(WidthsContext)[column] ?? displayWidth(heading);
-  return <Text dimColor wrap="truncate">{` ${toWidth(heading, width)} `}</Text>;
+  return <Text dimColor wrap="truncate">{` ${fitToWidth(heading, width)} `}</Text>;
 }
 
 const noRules = (): null => null;

@@ -19,7 +19,7 @@ import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
-import { clip } from '../text/width.ts';
+import { truncate } from '../text/width.ts';
 import { getFindingStyle, gravestSign } from './finding-signs.ts';
 import { releaseLines, upgradeKeyText } from './releases.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
@@ -361,7 +361,7 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
 /** Appends the logged message if the notice's text does not already contain it. */
 function noticeLine(row: DoctorRow): string {
   const [quote] = newEvidence(row.finding);
-  return clip(`notice: ${sentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
+  return truncate(`notice: ${sentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 
 /** This is the doctor view as `talos-tui doctor` prints it. */

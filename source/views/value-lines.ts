@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
-import { clipMiddle, displayWidth } from '../text/width.ts';
+import { displayWidth, truncateMiddle } from '../text/width.ts';
 
 /** Formats a configuration value on one line, e.g. 1500 or ["a","b"]. */
 export const valueText = (value: unknown): string =>
@@ -17,7 +17,7 @@ export function shortValues(folder: unknown, node: unknown, maxWidth: number): r
   const [here, there] = [valueText(folder), valueText(node)];
   const at = differsAt(here, there);
   const shorten = (text: string): string =>
-    displayWidth(text) <= maxWidth ? text : clipMiddle(at === 0 ? text : `…${text.slice(at)}`, maxWidth);
+    displayWidth(text) <= maxWidth ? text : truncateMiddle(at === 0 ? text : `…${text.slice(at)}`, maxWidth);
   return [shorten(here), shorten(there)];
 }
 

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { signClientCertificate } from '../../source/config/client-certificate.ts';
-import { readCertificate } from '../../source/config/talosconfig.ts';
+import { parseClientCertificate } from '../../source/config/talosconfig.ts';
 import { authorities } from '../helpers/talos-authority.ts';
 
 const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
@@ -18,7 +18,7 @@ it.each([
   expect(certificate.verify(authority.publicKey)).toBe(true);
   expect(certificate.checkPrivateKey(createPrivateKey(decoded(key).replaceAll('ED25519 ', '')))).toBe(true);
   expect([certificate.ca, certificate.keyUsage]).toEqual([false, ['1.3.6.1.5.5.7.3.2']]);
-  expect(readCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
+  expect(parseClientCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
 });
 
 it('a CA with a damaged or foreign key signs nothing', () => {

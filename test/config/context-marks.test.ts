@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
-import type { Flags } from '../../source/config/settings.ts';
+import type { SettingsFlags } from '../../source/config/settings.ts';
 import { errorOf, fixture, put, temporaryPlaces } from './temporary-places.ts';
 
-async function resolve(config: object, flags: Flags = {}) {
+async function resolve(config: object, flags: SettingsFlags = {}) {
   const places = await temporaryPlaces();
   await put(join(places.homeDirectory, '.talos/config'), readFileSync(fixture, 'utf8'));
   await put(join(places.homeDirectory, '.config/talos-tui/config.json'), config);

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseJson, withJsonKey } from '../../source/config/json.ts';
+import { parseJsonWithComments, withJsonKey } from '../../source/config/json.ts';
 
 function mistakeIn(text: string): string {
-  const parsed = parseJson(text);
+  const parsed = parseJsonWithComments(text);
   if (!('problem' in parsed)) return 'no mistake';
   const { line, column, what } = parsed.problem;
   return `${line}:${column} ${what}`;
@@ -41,7 +41,7 @@ describe('parseJson', () => {
     fc.assert(
       fc.property(fc.json({ maxDepth: 5 }), fc.constantFrom(0, 2), (text, indent) => {
         const value = JSON.parse(text);
-        expect(parseJson(JSON.stringify(value, null, indent))).toEqual({ value });
+        expect(parseJsonWithComments(JSON.stringify(value, null, indent))).toEqual({ value });
       }),
     );
   });
@@ -51,7 +51,7 @@ describe('parseJson', () => {
       { /* two * of / them */ "nodes": ["10.0.0.1", "a//b", /**/ ], // first
         "__proto__": {"x": 1,}, }
       // end`;
-    expect(parseJson(text)).toEqual({
+    expect(parseJsonWithComments(text)).toEqual({
       value: JSON.parse('{"nodes": ["10.0.0.1", "a//b"], "__proto__": {"x": 1}}'),
     });
   });
@@ -80,7 +80,7 @@ describe('parseJson', () => {
     fc.assert(
       fc.property(fc.array(pieces, { maxLength: 9 }), (parts) => {
         const text = parts.join('');
-        const parsed = parseJson(text);
+        const parsed = parseJsonWithComments(text);
         if ('problem' in parsed && parsed.problem.what === 'duplicate key') return;
         // Only outside of strings.
         const strict = text.replaceAll(/"(?:[^"\\]|\\.)*"|(?<!(?:^|[[{,])\s*),(?=\s*[\]}])/g, (one) =>

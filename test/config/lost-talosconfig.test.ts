@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { signClientCertificate, type TalosKeyPair } from '../../source/config/client-certificate.ts';
-import { regain, type WantedContext } from '../../source/config/lost-talosconfig.ts';
-import { readCertificate } from '../../source/config/talosconfig.ts';
+import { type ContextRenewalRequest, renewCredentials } from '../../source/config/lost-talosconfig.ts';
+import { parseClientCertificate } from '../../source/config/talosconfig.ts';
 import { authorities } from '../helpers/talos-authority.ts';
 
 const { os: home, etcd: work, k8s: third } = authorities;
@@ -22,9 +22,9 @@ const fileWith = (context: string, all: object = contexts): string =>
   `# mine\n${stringify({ context, contexts: all }, { lineWidth: 0 })}`;
 const file = fileWith('work');
 
-const run = (text: string, authority: TalosKeyPair, wanted: Partial<WantedContext> = {}) =>
-  regain(text, authority, { named: null, roles: null, clusterName: null, endpoints: [], ...wanted }, now);
-const certificateIn = (text: string, name: string) => readCertificate(parse(text).contexts[name].crt);
+const run = (text: string, authority: TalosKeyPair, wanted: Partial<ContextRenewalRequest> = {}) =>
+  renewCredentials(text, authority, { named: null, roles: null, clusterName: null, endpoints: [], ...wanted }, now);
+const certificateIn = (text: string, name: string) => parseClientCertificate(parse(text).contexts[name].crt);
 
 describe('a talosconfig that has expired', () => {
   it('gets new credentials in the context of the same cluster, and keeps the rest', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkContextName, cleanAddresses, showValue } from '../../source/config/names.ts';
+import { checkContextName, cleanAddresses, formatValueForMessage } from '../../source/config/names.ts';
 import { errorOf } from './temporary-places.ts';
 
 describe('cleanAddresses', () => {
@@ -75,7 +75,7 @@ describe('showValue', () => {
       '"613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245"',
     ],
   ])('shows %j on one short line', (value, shown) => {
-    expect(showValue(value)).toBe(shown);
+    expect(formatValueForMessage(value)).toBe(shown);
   });
 
   it.each([
@@ -84,7 +84,7 @@ describe('showValue', () => {
     'https://kim:hunter2@example.org/',
   ])('does not show %s', (secret) => {
     for (const value of [secret, [secret], { a: secret }]) {
-      expect(showValue(value)).toBe('a value that is not shown because it looks like a secret');
+      expect(formatValueForMessage(value)).toBe('a value that is not shown because it looks like a secret');
     }
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findTalosconfig, namedTalosconfig } from '../../source/config/find-talosconfig.ts';
+import { findTalosconfig, getExplicitTalosconfigPath } from '../../source/config/find-talosconfig.ts';
 
 const places = {
   environment: { TALOSCONFIG: 'new' },
@@ -9,7 +9,7 @@ const places = {
 const names = { flag: undefined, config: undefined, configDirectory: undefined };
 
 it('lets a named talosconfig be missing only if the command creates it', async () => {
-  const newFile = namedTalosconfig(places, undefined);
+  const newFile = getExplicitTalosconfigPath(places, undefined);
   expect(newFile).toBe('/nowhere/new');
   expect((await findTalosconfig(places, { ...names, newFile })).file).toBeNull();
   await expect(findTalosconfig(places, names)).rejects.toThrow('does not exist');

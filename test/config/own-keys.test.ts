@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadConfig, practiceKeys } from '../../source/config/load.ts';
-import { actionNames, listCustomKeyErrors, readKey } from '../../source/config/own-keys.ts';
+import { loadConfig, loadPracticeKeyBindings } from '../../source/config/load.ts';
+import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from '../../source/config/own-keys.ts';
 import { withOwnKeys } from '../../source/domain/own-keys.ts';
 import { bindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
@@ -16,7 +16,7 @@ async function placesWith(keys: object) {
 
 /** The key of each action that a user can change. */
 const standard = Object.fromEntries(
-  actionNames.map((name) => {
+  rebindableActionNames.map((name) => {
     const probe = '\u0000';
     const at = withOwnKeys(bindings, { [name]: probe }).findIndex(({ keys }) => keys.includes(probe));
     const changed = withOwnKeys(bindings, { [name]: probe })[at]?.keys.indexOf(probe) ?? -1;
@@ -68,9 +68,9 @@ describe('own keys', () => {
 
   it('never take away Escape, Ctrl+C and Ctrl+Z', () => {
     for (const key of ['escape', 'ctrl+c', 'ctrl+z']) {
-      for (const name of actionNames) expect(listCustomKeyErrors({ [name]: key })).toHaveLength(1);
+      for (const name of rebindableActionNames) expect(listCustomKeyErrors({ [name]: key })).toHaveLength(1);
     }
-    const own = Object.fromEntries(actionNames.map((name, at) => [name, `alt+${at}`]));
+    const own = Object.fromEntries(rebindableActionNames.map((name, at) => [name, `alt+${at}`]));
     const left = withOwnKeys(bindings, own);
     for (const [at, { keys }] of bindings.entries()) {
       for (const key of keys.filter((one) => /^(escape|ctrl\+[cz])$/.test(one))) {
@@ -80,11 +80,11 @@ describe('own keys', () => {
   });
 
   it('apply in a practice cluster, where a mistake is only a warning', async () => {
-    expect(await practiceKeys(await placesWith({ help: 'H' }), undefined)).toEqual({
+    expect(await loadPracticeKeyBindings(await placesWith({ help: 'H' }), undefined)).toEqual({
       keys: { help: 'H' },
       warnings: [],
     });
-    const { keys, warnings } = await practiceKeys(await placesWith({ help: 'q' }), undefined);
+    const { keys, warnings } = await loadPracticeKeyBindings(await placesWith({ help: 'q' }), undefined);
     expect(keys).toEqual({});
     expect(warnings[0]).toMatch(/^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "q"/);
   });
@@ -125,4 +125,4 @@ it.each([
   ['uu', null],
   ['constructor', null],
   ['', null],
-])('reads the key %j as %j', (written, key) => expect(readKey(written)).toBe(key));
+])('reads the key %j as %j', (written, key) => expect(parseKeyName(written)).toBe(key));

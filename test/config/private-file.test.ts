@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createFile, makePrivateFolder, replaceFile } from '../../source/config/private-file.ts';
+import { createFileAtomically, makePrivateFolder, replaceFileAtomically } from '../../source/config/private-file.ts';
 import { temporaryPlaces } from './temporary-places.ts';
 
 async function setUp() {
@@ -10,8 +10,8 @@ async function setUp() {
 }
 
 describe.each([
-  ['replaceFile', replaceFile],
-  ['createFile', createFile],
+  ['replaceFile', replaceFileAtomically],
+  ['createFile', createFileAtomically],
 ])('%s', (_name, write) => {
   it('writes a file for its user only, and leaves nothing else', async () => {
     const { folder, path } = await setUp();
@@ -52,7 +52,7 @@ describe('what is there already', () => {
   it('is as it was when it cannot be replaced', async () => {
     const { folder, path } = await setUp();
     await writeFile(path, 'before');
-    await expect(replaceFile(path, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
+    await expect(replaceFileAtomically(path, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
     expect(await readFile(path, 'utf8')).toBe('before');
     expect(await readdir(folder)).toEqual(['file']);
   });
@@ -62,14 +62,14 @@ describe('what is there already', () => {
     const target = join(folder, 'target');
     await writeFile(target, 'before');
     await symlink(target, path);
-    await replaceFile(path, (file) => file.writeFile('after'));
+    await replaceFileAtomically(path, (file) => file.writeFile('after'));
     expect(await readFile(target, 'utf8')).toBe('before');
     expect(await readFile(path, 'utf8')).toBe('after');
   });
 
   it('is left alone by createFile, be it made meanwhile, or a broken symbolic link', async () => {
     const { folder, path } = await setUp();
-    const late = createFile(path, async (file) => {
+    const late = createFileAtomically(path, async (file) => {
       await file.writeFile('mine');
       await writeFile(path, 'theirs');
     });
@@ -77,7 +77,7 @@ describe('what is there already', () => {
     expect(await readFile(path, 'utf8')).toBe('theirs');
     const link = join(folder, 'link');
     await symlink('nowhere', link);
-    await expect(createFile(link, (file) => file.writeFile('x'))).rejects.toMatchObject({ code: 'EEXIST' });
+    await expect(createFileAtomically(link, (file) => file.writeFile('x'))).rejects.toMatchObject({ code: 'EEXIST' });
     expect(await readlink(link)).toBe('nowhere');
     expect((await readdir(folder)).sort()).toEqual(['file', 'link']);
   });

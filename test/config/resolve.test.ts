@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { formatSearchedLocation } from '../../source/config/find-talosconfig.ts';
 import { resolveSettings } from '../../source/config/resolve.ts';
-import type { Flags } from '../../source/config/settings.ts';
+import type { SettingsFlags } from '../../source/config/settings.ts';
 import { errorOf, fixture, put, temporaryPlaces } from './temporary-places.ts';
 
 const talosconfig = readFileSync(fixture, 'utf8');
@@ -13,7 +13,7 @@ async function setUp(config: object | null = null) {
   const places = await temporaryPlaces();
   await put(join(places.homeDirectory, '.talos/config'), talosconfig);
   if (config) await put(join(places.homeDirectory, '.config/talos-tui/config.json'), config);
-  const resolve = (flags: Flags = {}) => resolveSettings({ ...places, flags });
+  const resolve = (flags: SettingsFlags = {}) => resolveSettings({ ...places, flags });
   return { ...places, resolve };
 }
 
@@ -206,7 +206,7 @@ describe('resolveSettings', () => {
 
 it('takes the folder of configurations from the flag first', async () => {
   const { root, resolve } = await setUp({ configDirectory: 'talos', configCommand: ['~/render', './x'] });
-  const folderOf = async (flags: Flags) => (await resolve(flags)).configDirectory?.replace(root, '') ?? null;
+  const folderOf = async (flags: SettingsFlags) => (await resolve(flags)).configDirectory?.replace(root, '') ?? null;
   expect(await folderOf({})).toBe('/home/.config/talos-tui/talos');
   expect(await folderOf({ folder: 'machines' })).toBe('/work/machines');
   expect(await folderOf({ folder: '' })).toBe('/home/.config/talos-tui/talos');
@@ -217,7 +217,7 @@ describe('finding the talosconfig', () => {
   it('takes flag, TALOSCONFIG, config.json, TALOS_HOME, ~/.talos, the configuration directory', async () => {
     const places = await temporaryPlaces();
     const { root, homeDirectory, workingDirectory, environment } = places;
-    const found = async (flags: Flags = {}) => {
+    const found = async (flags: SettingsFlags = {}) => {
       const settings = await resolveSettings({ ...places, flags });
       return settings.talosconfig?.path.replace(root, '') ?? null;
     };
@@ -291,10 +291,10 @@ describe('finding the talosconfig', () => {
 
 describe('a talosconfig on the jump host', () => {
   const there = { destination: 'kim@work', talosconfig: '.talos/config' };
-  const settle = async (config: object, flags: Flags = {}) => {
+  const settle = async (config: object, flags: SettingsFlags = {}) => {
     const { resolve: _, ...places } = await setUp(config);
-    const readThere = async () => ({ path: '/there/config', text: talosconfig });
-    const settings = await resolveSettings({ ...places, flags, readThere });
+    const readRemote = async () => ({ path: '/there/config', text: talosconfig });
+    const settings = await resolveSettings({ ...places, flags, readRemote });
     const path = settings.talosconfig?.path.replace(places.root, '');
     return [path, settings.context, settings.jumpHost?.talosconfig];
   };

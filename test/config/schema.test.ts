@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { generate } from '../../scripts/generate-schema.ts';
-import { defaults, isOurSchema } from '../../source/config/load.ts';
-import { leafKeys } from '../../source/config/problems.ts';
-import { configSchema, keysWithoutTrust } from '../../source/config/schema.ts';
+import { defaultConfigValues, isTalosTuiSchema } from '../../source/config/load.ts';
+import { listLeafKeys } from '../../source/config/problems.ts';
+import { configSchema, keysAllowedWithoutTrust } from '../../source/config/schema.ts';
 
-it('has the defaults that apply without a file', () => expect(configSchema.parse({})).toEqual(defaults));
+it('has the defaults that apply without a file', () => expect(configSchema.parse({})).toEqual(defaultConfigValues));
 
 const example = JSON.parse(readFileSync(join(import.meta.dirname, '../../config.json'), 'utf8'));
 
 describe('config.json of this project', () => {
   it('has no mistakes and is ours', () => {
     expect(() => configSchema.parse(example)).not.toThrow();
-    expect(isOurSchema(example.$schema)).toBe(true);
+    expect(isTalosTuiSchema(example.$schema)).toBe(true);
   });
 
   it('shows every default, and beside them only the three-node homelab', () => {
@@ -34,7 +34,7 @@ describe('generated files', () => {
   });
 
   it('describe every key, with the unit of every time', () => {
-    for (const [key, schema] of leafKeys()) {
+    for (const [key, schema] of listLeafKeys()) {
       expect(schema.description, key).toBeTruthy();
       if (key.startsWith('poll.')) expect(schema.description, key).toMatch(/^Seconds /);
     }
@@ -53,15 +53,15 @@ describe('isOurSchema', () => {
     [undefined, false],
     [{}, false],
   ])('%j: %s', (value, ours) => {
-    expect(isOurSchema(value)).toBe(ours);
+    expect(isTalosTuiSchema(value)).toBe(ours);
   });
 });
 
 describe('keysWithoutTrust', () => {
   it('leaves out whatever runs a program, names a machine or a file, or chooses a cluster', () => {
-    const free = leafKeys()
+    const free = listLeafKeys()
       .map(([key]) => key)
-      .filter((key) => keysWithoutTrust.some((entry) => key === entry || key.startsWith(`${entry}.`)))
+      .filter((key) => keysAllowedWithoutTrust.some((entry) => key === entry || key.startsWith(`${entry}.`)))
       .filter((key) => !key.startsWith('poll.') && !key.startsWith('logs.'));
     expect(free).toEqual(['$schema', 'contexts', 'readOnly', 'theme', 'mouse', 'upgrade.order']);
   });

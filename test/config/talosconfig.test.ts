@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readCertificate, readTalosconfig } from '../../source/config/talosconfig.ts';
+import { parseClientCertificate, readTalosconfig } from '../../source/config/talosconfig.ts';
 import { errorOf, fixture } from './temporary-places.ts';
 
 const source = readFileSync(fixture, 'utf8');
@@ -165,9 +165,9 @@ const joined = [
 ].join('');
 
 it('reads the roles of a client certificate', () => {
-  expect(readCertificate(odd).roles).toEqual(['os:admin', 'os:etcd:backup', 'a/b,c']);
-  expect(readCertificate(joined).roles).toEqual(['os:admin', 'os:reader']);
-  expect(readCertificate('bm9uZQ==')).toEqual({ roles: null, notAfter: null });
+  expect(parseClientCertificate(odd).roles).toEqual(['os:admin', 'os:etcd:backup', 'a/b,c']);
+  expect(parseClientCertificate(joined).roles).toEqual(['os:admin', 'os:reader']);
+  expect(parseClientCertificate('bm9uZQ==')).toEqual({ roles: null, notAfter: null });
 });
 
 it('leaves Node’s TLS whole for those that need it later', () => {

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { trustWorkingDirectory } from '../../source/config/applied-file.ts';
 import { loadConfig } from '../../source/config/load.ts';
-import { stateFolder } from '../../source/config/paths.ts';
+import { getStateFolder } from '../../source/config/paths.ts';
 import {
-  addTrust,
+  getConfigTrustStatus,
+  getTrustListPath,
   isCommandTrusted,
   trustCommand,
-  trustedFolders,
-  trustIn,
-  trustListPath,
+  trustConfigFile,
+  trustedFoldersFile,
 } from '../../source/config/trust.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 
@@ -132,11 +132,11 @@ describe('the list of trusted folders', () => {
     const link = join(places.root, 'link');
     await mkdir(real);
     await symlink(real, link);
-    await addTrust(places, link, 'text');
-    expect(await trustIn(places, real, 'text')).toBe('trusted');
-    expect(await trustIn(places, link, 'text ')).toBe('changed');
-    expect(await trustIn(places, places.root, 'text')).toBe('unknown');
-    const path = trustListPath(places, trustedFolders);
+    await trustConfigFile(places, link, 'text');
+    expect(await getConfigTrustStatus(places, real, 'text')).toBe('trusted');
+    expect(await getConfigTrustStatus(places, link, 'text ')).toBe('changed');
+    expect(await getConfigTrustStatus(places, places.root, 'text')).toBe('unknown');
+    const path = getTrustListPath(places, trustedFoldersFile);
     expect(path).toBe(join(places.homeDirectory, '.local/state/talos-tui/trusted.json'));
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect((await stat(join(path, '..'))).mode & 0o777).toBe(0o700);
@@ -147,17 +147,17 @@ describe('the list of trusted folders', () => {
   it('keeps earlier folders, and lies in XDG_STATE_HOME', async () => {
     const places = await temporaryPlaces();
     places.environment.XDG_STATE_HOME = join(places.root, 'state');
-    await addTrust(places, places.homeDirectory, 'a');
-    await addTrust(places, places.workingDirectory, 'b');
-    expect(await trustIn(places, places.homeDirectory, 'a')).toBe('trusted');
-    expect(await trustIn(places, places.workingDirectory, 'b')).toBe('trusted');
-    expect(trustListPath(places, trustedFolders)).toBe(join(places.root, 'state/talos-tui/trusted.json'));
+    await trustConfigFile(places, places.homeDirectory, 'a');
+    await trustConfigFile(places, places.workingDirectory, 'b');
+    expect(await getConfigTrustStatus(places, places.homeDirectory, 'a')).toBe('trusted');
+    expect(await getConfigTrustStatus(places, places.workingDirectory, 'b')).toBe('trusted');
+    expect(getTrustListPath(places, trustedFoldersFile)).toBe(join(places.root, 'state/talos-tui/trusted.json'));
   });
 
   it('says so when it cannot be written', async () => {
     const places = await temporaryPlaces();
     places.environment.XDG_STATE_HOME = await put(join(places.root, 'state'), 'a file');
-    expect(await errorOf(places.root, () => addTrust(places, places.homeDirectory, 'a'))).toMatchInlineSnapshot(`
+    expect(await errorOf(places.root, () => trustConfigFile(places, places.homeDirectory, 'a'))).toMatchInlineSnapshot(`
       "The list of trusted folders /state/talos-tui/trusted.json cannot be written: part of the path is a file, not a directory.
       → Check the permissions and free space of its directory."
     `);
@@ -167,10 +167,10 @@ describe('the list of trusted folders', () => {
     'trusts nothing when it holds %j',
     async (text) => {
       const places = await temporaryPlaces();
-      await put(trustListPath(places, trustedFolders), text);
-      expect(await trustIn(places, places.workingDirectory, 'a')).toBe('unknown');
-      await addTrust(places, places.workingDirectory, 'a');
-      expect(await trustIn(places, places.workingDirectory, 'a')).toBe('trusted');
+      await put(getTrustListPath(places, trustedFoldersFile), text);
+      expect(await getConfigTrustStatus(places, places.workingDirectory, 'a')).toBe('unknown');
+      await trustConfigFile(places, places.workingDirectory, 'a');
+      expect(await getConfigTrustStatus(places, places.workingDirectory, 'a')).toBe('trusted');
     },
   );
 });
@@ -188,7 +188,7 @@ it('allows one command in one folder, and nothing else', async () => {
   expect(await isTrusted(other, command)).toBe(false);
   expect(await isTrusted(folder, ['just render', '{node}'])).toBe(false);
 
-  const list = join(stateFolder(places), 'trusted-commands.json');
+  const list = join(getStateFolder(places), 'trusted-commands.json');
   expect(statSync(list).mode & 0o777).toBe(0o600);
   expect(readFileSync(list, 'utf8')).not.toContain('render');
   await put(list, '{"version": 2}');
@@ -208,6 +208,6 @@ it('allows SOPS file by file, so that one more encrypted file closes no other', 
   // As earlier versions have stored it.
   const sha256 = createHash('sha256').update('["sops","--decrypt","secrets.yaml"]').digest('hex');
   const stored = { version: 1, folders: { [await realpath(folder)]: { sha256 } } };
-  await put(join(stateFolder(places), 'trusted-commands.json'), stored);
+  await put(join(getStateFolder(places), 'trusted-commands.json'), stored);
   expect(await isTrusted('secrets.yaml')).toBe(true);
 });

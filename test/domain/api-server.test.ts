@@ -5,7 +5,7 @@ import type { ApiServerProblem } from '../../source/domain/node.ts';
 import type { Container, StaticPod } from '../../source/domain/tabs/containers.ts';
 import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { buildJsonSnapshot } from '../../source/state/snapshot.ts';
-import { createClient } from '../../source/talosctl/client.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { makeNode, readAt } from '../helpers/nodes.ts';
@@ -15,7 +15,7 @@ const first = '10.77.0.11';
 
 async function recorded<T>(part: 'pods' | 'staticPods', file: string): Promise<readonly T[]> {
   const { stdout } = JSON.parse(readFileSync(`test/fixtures/talosctl/v1.13.3/${file}.json`, 'utf8'));
-  const client = createClient({ ...expectCalls([]), run: async () => answer({ stdout }) });
+  const client = createTalosClient({ ...expectCalls([]), run: async () => answer({ stdout }) });
   const { values } = await client.readPart({ part, words: [] }, [first], { endpoint: first, timeoutMs: 1 });
   expect(values.has(first)).toBe(true);
   return values.get(first) as readonly T[];

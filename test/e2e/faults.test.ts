@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { appendAction } from '../../source/simulator/folder.ts';
-import { classify } from '../../source/talosctl/failures.ts';
+import { classifyFailure } from '../../source/talosctl/failures.ts';
 import { closeLabs, openLab, rebootOf } from '../helpers/lab.ts';
 import {
   addresses,
@@ -160,7 +160,7 @@ describe.concurrent('an expired certificate', () => {
     await waitForScreen(terminal, /^ ✖ remote error: tls: expired certificate/m);
     await terminal.waitFor(/192\.168\.1\.101 .*○ certificate exp/);
     terminal.write('\r');
-    const { hint } = classify('remote error: tls: expired certificate');
+    const { hint } = classifyFailure('remote error: tls: expired certificate');
     expect(hint).toContain('talos-tui talosconfig');
     await terminal.waitFor(() =>
       terminal

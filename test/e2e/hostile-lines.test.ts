@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundQuestion } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/questions.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -93,7 +93,7 @@ describe.concurrent('hostile lines of a log', () => {
     const raw = terminal.raw();
     // Without what the painter writes: cursor, colours, modes, lines up and down (ESC D, E, M), and its questions.
     const rest = raw
-      .replace(backgroundQuestion, '')
+      .replace(backgroundColourQuery, '')
       .replace(/\x1b\[[0-9;?]*\$?[A-Za-z]/g, '')
       .replace(/\x1b[DEM]|[\r\n\b]/g, '');
     expect(rest).not.toMatch(/\p{Cc}|\p{Cf}|\p{Variation_Selector}/u);

@@ -9,7 +9,7 @@ import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
 import { machineConfiguration } from '../../source/simulator/machine-configuration.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
-import { fileArgument } from '../../source/talosctl/private-file.ts';
+import { privateFileArgument } from '../../source/talosctl/private-file.ts';
 import { askServers } from '../helpers/ask-servers.ts';
 import { passUntil } from '../helpers/hands-lab.ts';
 import {
@@ -88,7 +88,7 @@ async function tryElsewhere({ runner }: WholeLab, address: string): Promise<void
   const state = world.byName.get(address);
   const text = state ? machineConfiguration(world, state, 'active') : '';
   const tried = text.replace(/^cluster:$/m, '    sysfs: { module.test: "1" }\n$&');
-  const words = ['apply-config', '--file', fileArgument, '--mode', 'try', '--timeout', '60s'];
+  const words = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--timeout', '60s'];
   await passUntil(runner.supervise([...words, '-e', '192.168.1.101', '-n', address], tried, () => {}));
 }
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundQuestion } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/questions.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { addresses, quit, whenHealthy } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
@@ -201,7 +201,7 @@ describe.concurrent('the log page', () => {
     expect(rows[0]).toMatch(/^ homelab /);
     expect(rows.at(-1)).toMatch(/q quit$/);
     const raw = terminal.raw();
-    expect(raw.replace(backgroundQuestion, '')).not.toMatch(/\x1b\]/);
+    expect(raw.replace(backgroundColourQuery, '')).not.toMatch(/\x1b\]/);
     expect(raw.match(/\x1b\[\?1049h/g)).toHaveLength(1);
     expect(raw).not.toMatch(/[\x00\x07\x08\u202a-\u202e\u2066-\u2069\u200b-\u200f]/);
     terminal.write('\x03');

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundQuestion } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/questions.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { programPath } from '../helpers/program.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
@@ -100,7 +100,7 @@ describe.concurrent('a terminal of the type', () => {
     // GNU screen passes this question on.
     const isAsked = name === 'screen-256color';
     const unknown = terminal.raw().replace(ofVt100, '');
-    expect(unknown.replace(isAsked ? backgroundQuestion : '', '')).not.toContain('\x1b');
+    expect(unknown.replace(isAsked ? backgroundColourQuery : '', '')).not.toContain('\x1b');
     expect(/\x1b\[[\d;]+m/.test(terminal.raw())).toBe(name !== 'vt100');
     terminal.write('q');
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { backgroundQuestion } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/questions.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { logPane, quit } from '../helpers/live-view.ts';
@@ -149,7 +149,7 @@ describe.concurrent('hostile host names', () => {
     for (const line of screen) expect(displayWidth(line)).toBeLessThanOrEqual(100);
     // Neither a window title nor a hyperlink, a bell, a screen cleared by them, nor a turned direction.
     // The program’s own question is the only one.
-    expect(terminal.raw().replace(backgroundQuestion, '')).not.toMatch(/owned|click|\x1b\]|[\x00\x07\u009b\u202e]/);
+    expect(terminal.raw().replace(backgroundColourQuery, '')).not.toMatch(/owned|click|\x1b\]|[\x00\x07\u009b\u202e]/);
     await quit(terminal);
   });
 });

@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
-import { backgroundQuestion } from '../../source/terminal/questions.ts';
-import { palettes } from '../../source/terminal/theme.ts';
+import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { palettesByContrast } from '../../source/terminal/theme.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -20,11 +20,11 @@ it('follows the background of the terminal, however late and torn its answer com
   const terminal = openLab().view(size);
   await whenHealthy(terminal);
   // The terminal of the tests does not answer this question: until then, its own colours are used.
-  await terminal.waitFor(() => terminal.raw().includes(backgroundQuestion));
+  await terminal.waitFor(() => terminal.raw().includes(backgroundColourQuery));
   expect(healthColour(terminal)).toBe(2);
   terminal.write('\x1b]11;rgb:fdfd/f6');
   terminal.write('f6/e3e3\x1b\\');
-  await terminal.waitFor(() => healthColour(terminal) === palettes.normal.light.green);
+  await terminal.waitFor(() => healthColour(terminal) === palettesByContrast.normal.light.green);
   // No letter of the answer was a key.
   expect(terminal.text()).not.toMatch(/does nothing here|filter:/);
   expect(terminal.text()).toMatch(/^ ▸ ryzen/m);
@@ -37,6 +37,6 @@ it('takes the theme of config.json', async () => {
   sandbox.configure({ ...settings, theme: 'dark' });
   const terminal = view(size);
   await whenHealthy(terminal);
-  expect(healthColour(terminal)).toBe(palettes.normal.dark.green);
+  expect(healthColour(terminal)).toBe(palettesByContrast.normal.dark.green);
   await quit(terminal);
 });

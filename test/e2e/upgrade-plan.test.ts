@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { releases } from '../../source/domain/releases.ts';
 import { homelab } from '../../source/simulator/practice.ts';
 import { noteOwnCordons } from '../../source/state/run/own-cordons.ts';
-import { isLocal, isReadOnly } from '../../source/talosctl/commands.ts';
+import { isLocalCommand, isReadOnlyCommand } from '../../source/talosctl/commands.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { cleanUp, type Ended, isRunning, runProgram } from '../helpers/program.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
@@ -40,7 +40,7 @@ const harmless = /^(read \/(proc|sys)\/|kubeconfig --merge=false --force (-|\/de
 function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   const acting = calls().filter((call) => {
     const command = call.replace(/ -e .*/, '').split(' ');
-    return !isReadOnly(command) && !isLocal(command) && !harmless.test(call);
+    return !isReadOnlyCommand(command) && !isLocalCommand(command) && !harmless.test(call);
   });
   expect(calls()).not.toEqual([]);
   expect(acting).toEqual([]);

@@ -3,11 +3,11 @@ import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { createExporter } from '../../source/export/export.ts';
-import { type ProgramEnd, type StartProgram, startForeground } from '../../source/export/foreground-program.ts';
+import { type ProgramExit, type StartProgram, startForegroundProgram } from '../../source/export/foreground-program.ts';
 import { put, temporaryPlaces } from '../config/temporary-places.ts';
 
-const exited = (exitCode: number): ProgramEnd => ({ kind: 'exited', exitCode });
-const missing: ProgramEnd = { kind: 'not started', code: 'ENOENT' };
+const exited = (exitCode: number): ProgramExit => ({ kind: 'exited', exitCode });
+const missing: ProgramExit = { kind: 'not started', code: 'ENOENT' };
 
 /** A lab of its own: what was written to the terminal, and which programs were started on what. */
 async function setUp({
@@ -24,11 +24,11 @@ async function setUp({
   const written: string[] = [];
   const started: (readonly string[])[] = [];
   const files: { readonly text: string; readonly mode: number; readonly folderMode: number }[] = [];
-  const ends = new Map<string, ProgramEnd>();
+  const ends = new Map<string, ProgramExit>();
   const startNoted: StartProgram = (command) => {
     started.push(command);
     const path = command.at(-1) ?? '';
-    const look = async (): Promise<ProgramEnd> => {
+    const look = async (): Promise<ProgramExit> => {
       const end = ends.get(command[0] ?? '') ?? exited(0);
       const [mode, folderMode] = [(await stat(path)).mode & 0o777, (await stat(dirname(path))).mode & 0o777];
       files.push({ text: await readFile(path, 'utf8'), mode, folderMode });
@@ -36,7 +36,7 @@ async function setUp({
     };
     return { ended: look(), end: async () => {} };
   };
-  const takeAway = createExporter({
+  const exporter = createExporter({
     places,
     temporaryFolder,
     handOver,
@@ -44,13 +44,13 @@ async function setUp({
     write: (sequence) => written.push(sequence),
   });
   const inWork = (name: string): string => join(places.workingDirectory, name);
-  return { ...places, temporaryFolder, written, started, files, ends, takeAway, inWork };
+  return { ...places, temporaryFolder, written, started, files, ends, exporter, inWork };
 }
 
 describe('copy', () => {
   it('goes to the clipboard and to a private file', async () => {
-    const { takeAway, written, homeDirectory } = await setUp();
-    expect(await takeAway.copy('one\ntwo\nthree')).toBe(
+    const { exporter, written, homeDirectory } = await setUp();
+    expect(await exporter.copy('one\ntwo\nthree')).toBe(
       'copied 3 lines to the clipboard; also in ~/.local/state/talos-tui/copied.txt',
     );
     expect(written).toEqual(['\x1b]52;c;b25lCnR3bwp0aHJlZQ==\x07']);
@@ -62,44 +62,44 @@ describe('copy', () => {
   });
 
   it('replaces what was copied before, in XDG_STATE_HOME', async () => {
-    const { takeAway, environment, root } = await setUp();
+    const { exporter, environment, root } = await setUp();
     environment.XDG_STATE_HOME = join(root, 'state');
-    await takeAway.copy('one');
+    await exporter.copy('one');
     const path = join(root, 'state/talos-tui/copied.txt');
-    expect(await takeAway.copy('two\n')).toMatch(/^copied 1 line to .*; also in \S+copied\.txt$/);
+    expect(await exporter.copy('two\n')).toMatch(/^copied 1 line to .*; also in \S+copied\.txt$/);
     expect(await readFile(path, 'utf8')).toBe('two\n');
   });
 
   it('says so when there is no clipboard, or too much for it', async () => {
-    const { takeAway, environment, written } = await setUp();
+    const { exporter, environment, written } = await setUp();
     environment.TERM = 'linux';
-    expect(await takeAway.copy('one')).toBe(
+    expect(await exporter.copy('one')).toBe(
       'copied 1 line to ~/.local/state/talos-tui/copied.txt only: this terminal has no clipboard (TERM=linux)',
     );
     environment.TERM = 'xterm';
-    expect(await takeAway.copy('x'.repeat(60_000))).toBe(
+    expect(await exporter.copy('x'.repeat(60_000))).toBe(
       'copied 1 line to ~/.local/state/talos-tui/copied.txt only: too long for the clipboard of a terminal (over 56 kB)',
     );
     expect(written).toEqual([]);
   });
 
   it('says so when the file cannot be written, and when neither can be done', async () => {
-    const { takeAway, environment, root, written } = await setUp();
+    const { exporter, environment, root, written } = await setUp();
     environment.XDG_STATE_HOME = await put(join(root, 'state'), 'a file');
-    const text = await takeAway.copy('one\ntwo');
+    const text = await exporter.copy('one\ntwo');
     expect(text.replace(root, '')).toBe(
       'copied 2 lines to the clipboard, but not written to /state/talos-tui/copied.txt: part of the path is a file, not a directory',
     );
     expect(written).toHaveLength(1);
     environment.TERM = 'dumb';
-    expect((await takeAway.copy('one')).replace(root, '')).toBe(
+    expect((await exporter.copy('one')).replace(root, '')).toBe(
       '1 line not copied: this terminal has no clipboard (TERM=dumb); not written to /state/talos-tui/copied.txt either: part of the path is a file, not a directory',
     );
   });
 
   it('leaves clipboard and file alone when there is nothing', async () => {
-    const { takeAway, written, homeDirectory } = await setUp();
-    expect(await takeAway.copy('')).toBe('nothing to copy');
+    const { exporter, written, homeDirectory } = await setUp();
+    expect(await exporter.copy('')).toBe('nothing to copy');
     expect(written).toEqual([]);
     expect(await readdir(homeDirectory)).toEqual([]);
   });
@@ -113,8 +113,8 @@ describe('save', () => {
     ['the home folder', '~/etcd.log', 'home/etcd.log'],
     ['blanks around it', '  ./etcd.log ', 'work/etcd.log'],
   ])('%s', async (_name, typed, path) => {
-    const { takeAway, root } = await setUp();
-    const result = await takeAway.save(typed, ['one', 'zwölf', '']);
+    const { exporter, root } = await setUp();
+    const result = await exporter.save(typed, ['one', 'zwölf', '']);
     const shown = typed.startsWith('~') ? '~/etcd.log' : join(root, path);
     expect(result).toEqual({ sentence: `saved 3 lines to ${shown}` });
     expect(await readFile(join(root, path), 'utf8')).toBe('one\nzwölf\n\n');
@@ -122,7 +122,7 @@ describe('save', () => {
   });
 
   it('asks for lines only as the disk takes them', async () => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     const turn = new Map<number, number>();
     let turns = 0;
     let running = true;
@@ -138,7 +138,7 @@ describe('save', () => {
         yield line;
       }
     }
-    const result = await takeAway.save('big', lines());
+    const result = await exporter.save('big', lines());
     running = false;
     expect(result).toEqual({ sentence: `saved 20000 lines to ${inWork('big')}` });
     expect((await stat(inWork('big'))).size).toBe(2_000_000);
@@ -147,35 +147,35 @@ describe('save', () => {
   });
 
   it('takes lines that come later, and leaves a file alone that is there', async () => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     async function* lines() {
       yield 'new';
     }
     await writeFile(inWork('log'), 'old\n');
     const problem = `not saved, the file already exists: choose a name other than ${inWork('log')}`;
-    expect(await takeAway.save('log', lines())).toEqual({ problem });
+    expect(await exporter.save('log', lines())).toEqual({ problem });
     expect(await readFile(inWork('log'), 'utf8')).toBe('old\n');
-    expect(await takeAway.save('new', lines())).toEqual({ sentence: `saved 1 line to ${inWork('new')}` });
+    expect(await exporter.save('new', lines())).toEqual({ sentence: `saved 1 line to ${inWork('new')}` });
     expect(await readFile(inWork('new'), 'utf8')).toBe('new\n');
   });
 
   it('says that a file is there that was made meanwhile', async () => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     async function* lines() {
       await writeFile(inWork('log'), 'theirs');
       yield 'mine';
     }
-    expect(problemOf(await takeAway.save('log', lines()))).toMatch(/already exists/);
+    expect(problemOf(await exporter.save('log', lines()))).toMatch(/already exists/);
     expect(await readFile(inWork('log'), 'utf8')).toBe('theirs');
   });
 
   it('takes a link for a file that is there, and never writes through it', async () => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     await writeFile(inWork('target'), 'old');
     await symlink('target', inWork('link'));
     await symlink('nowhere', inWork('loose'));
     for (const name of ['link', 'loose']) {
-      expect(problemOf(await takeAway.save(name, ['new']))).toMatch(/already exists/);
+      expect(problemOf(await exporter.save(name, ['new']))).toMatch(/already exists/);
     }
     expect(await readFile(inWork('target'), 'utf8')).toBe('old');
     expect((await readdir(inWork('.'))).sort()).toEqual(['link', 'loose', 'target']);
@@ -194,11 +194,11 @@ describe('save', () => {
     ['n'.repeat(256), `not saved, its name is too long. Choose a shorter one. (/work/${'n'.repeat(256)})`],
     ['a\x1b[31m/b', 'not saved, its directory does not exist. Create it first, or choose another. (/work/a/b)'],
   ])('%j is told', async (typed, sentence) => {
-    const { takeAway, inWork, root, homeDirectory } = await setUp();
+    const { exporter, inWork, root, homeDirectory } = await setUp();
     await writeFile(inWork('file'), '');
     await symlink(homeDirectory, inWork('link'));
     execFileSync('mkfifo', [inWork('pipe')]);
-    const result = await takeAway.save(typed, ['one']);
+    const result = await exporter.save(typed, ['one']);
     expect(problemOf(result).replace(root, '')).toBe(sentence);
     expect((await readdir(inWork('.'))).sort()).toEqual(['file', 'link', 'pipe']);
   });
@@ -210,19 +210,19 @@ describe('save', () => {
     ['EIO', 'its disk has an error. Choose another disk.'],
     ['ENODEV', 'ENODEV. Choose another path.'],
   ])('%s in the middle of it leaves nothing behind', async (code, words) => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     function* lines() {
       yield 'x'.repeat(100_000);
       throw Object.assign(new Error(code), { code });
     }
-    expect(await takeAway.save('new', lines())).toEqual({
+    expect(await exporter.save('new', lines())).toEqual({
       problem: `not saved, ${words} (${inWork('new')})`,
     });
     expect(await readdir(inWork('.'))).toEqual([]);
   });
 
   it('does not take a mistake of ours for one of the disk', async () => {
-    const { takeAway, inWork } = await setUp();
+    const { exporter, inWork } = await setUp();
     const lines = {
       [Symbol.iterator]: () => ({
         next: () => {
@@ -230,16 +230,16 @@ describe('save', () => {
         },
       }),
     };
-    await expect(takeAway.save('log', lines)).rejects.toThrow('ours');
+    await expect(exporter.save('log', lines)).rejects.toThrow('ours');
     expect(await readdir(inWork('.'))).toEqual([]);
   });
 });
 
 describe('open', () => {
   it('runs the program on a private file, which is gone afterwards', async () => {
-    const { takeAway, environment, started, files, temporaryFolder } = await setUp();
+    const { exporter, environment, started, files, temporaryFolder } = await setUp();
     environment.PAGER = `less -R "+G x"`;
-    expect(await takeAway.open('pager', ['one', 'two'], 'ryzen · kubelet; $(reboot) log', () => 1)).toBeNull();
+    expect(await exporter.open('pager', ['one', 'two'], 'ryzen · kubelet; $(reboot) log', () => 1)).toBeNull();
     expect(started).toHaveLength(1);
     expect(started[0]?.slice(0, -1)).toEqual(['less', '-R', '+G x']);
     const path = started[0]?.at(-1) ?? '';
@@ -261,7 +261,7 @@ describe('open', () => {
     const lab = await setUp();
     Object.assign(lab.environment, environment);
     for (const name of names) lab.ends.set(name, missing);
-    const problem = await lab.takeAway.open(program, ['one'], '', () => 1);
+    const problem = await lab.exporter.open(program, ['one'], '', () => 1);
     expect(lab.started.map(([name]) => name)).toEqual(names);
     expect(lab.started.every((command) => basename(command.at(-1) ?? '') === 'log.log')).toBe(true);
     expect(problem).toMatch(names.length > 1 ? /^found neither / : /^program not found: /);
@@ -280,11 +280,11 @@ describe('open', () => {
       started.push(command);
       return { ended: Promise.resolve(exited(0)), end: async () => {} };
     };
-    const { takeAway, environment, root, temporaryFolder } = await setUp({ start });
+    const { exporter, environment, root, temporaryFolder } = await setUp({ start });
     environment.EDITOR = editor;
     const path = await put(join(root, 'nodes/ryzen.yaml'), 'machine: {}\n');
-    expect(await takeAway.edit(path, 7)).toBeNull();
-    expect(await takeAway.edit(`${path}${'x'.repeat(300)}`, 7)).toMatch(/^not opened: .*yamlx+ does not exist$/);
+    expect(await exporter.edit(path, 7)).toBeNull();
+    expect(await exporter.edit(`${path}${'x'.repeat(300)}`, 7)).toMatch(/^not opened: .*yamlx+ does not exist$/);
     expect(started).toHaveLength(1);
     expect(started[0]?.slice(1)).toEqual(words.map((word) => word.replace('FILE', path)));
     expect(await readFile(path, 'utf8')).toBe('machine: {}\n');
@@ -292,13 +292,13 @@ describe('open', () => {
   });
 
   it('is content with the second one when there is no first', async () => {
-    const { takeAway, ends, started } = await setUp();
+    const { exporter, ends, started } = await setUp();
     ends.set('less', missing);
-    expect(await takeAway.open('pager', ['one'], 'log', () => 1)).toBeNull();
+    expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBeNull();
     expect(started.map(([name]) => name)).toEqual(['less', 'more']);
   });
 
-  it.each<[string, ProgramEnd, string]>([
+  it.each<[string, ProgramExit, string]>([
     ['less', exited(2), 'less exited with code 2'],
     ['less', { kind: 'killed', signal: 'SIGKILL' }, 'less was stopped by SIGKILL'],
     ['less', { kind: 'not started', code: 'EACCES' }, 'less could not be started: EACCES'],
@@ -306,20 +306,20 @@ describe('open', () => {
     ['foo\x1b[2J -x', missing, 'program not found: foo ($PAGER)'],
     ["less '", exited(0), "$PAGER has an unclosed quote: less '"],
   ])('%j that ends so: %j', async (pager, end, sentence) => {
-    const { takeAway, environment, ends } = await setUp();
+    const { exporter, environment, ends } = await setUp();
     if (pager !== 'less') environment.PAGER = pager;
     for (const name of ['less', 'foo\x1b[2J']) ends.set(name, end);
     ends.set('more', missing);
-    expect(await takeAway.open('pager', ['one'], 'log', () => 1)).toBe(sentence);
+    expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBe(sentence);
   });
 
   it('says so when there is no room for the lines', async () => {
-    const { takeAway, started, temporaryFolder } = await setUp();
+    const { exporter, started, temporaryFolder } = await setUp();
     function* lines() {
       yield 'one';
       throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     }
-    expect(await takeAway.open('editor', lines(), 'log', () => 1)).toBe(
+    expect(await exporter.open('editor', lines(), 'log', () => 1)).toBe(
       `not opened: cannot write to ${temporaryFolder}: the disk is full`,
     );
     expect(started).toEqual([]);
@@ -327,19 +327,19 @@ describe('open', () => {
   });
 
   it('opens one at a time, and none when the terminal is not to be had', async () => {
-    const { takeAway, started } = await setUp();
-    const first = takeAway.open('pager', ['one'], 'log', () => 1);
-    expect(await takeAway.open('pager', ['two'], 'log', () => 1)).toBe('another program is already opening');
+    const { exporter, started } = await setUp();
+    const first = exporter.open('pager', ['one'], 'log', () => 1);
+    expect(await exporter.open('pager', ['two'], 'log', () => 1)).toBe('another program is already opening');
     expect(await first).toBeNull();
     expect(started).toHaveLength(1);
     const suspended = await setUp({ handOver: async () => {} });
-    expect(await suspended.takeAway.open('pager', ['one'], 'log', () => 1)).toBe('another program is already opening');
+    expect(await suspended.exporter.open('pager', ['one'], 'log', () => 1)).toBe('another program is already opening');
     expect(await readdir(suspended.temporaryFolder)).toEqual([]);
   });
 
   it('takes the file away when the terminal cannot be handed over', async () => {
     const lab = await setUp({ handOver: () => Promise.reject(new Error('broken')) });
-    await expect(lab.takeAway.open('pager', ['one'], 'log', () => 1)).rejects.toThrow('broken');
+    await expect(lab.exporter.open('pager', ['one'], 'log', () => 1)).rejects.toThrow('broken');
     expect(await readdir(lab.temporaryFolder)).toEqual([]);
   });
 });
@@ -351,27 +351,27 @@ async function script(root: string, source: string): Promise<string> {
 
 describe('a real program', () => {
   it('gets the file as its last argument, and its exit code is told', async () => {
-    const { takeAway, environment, root } = await setUp({ start: startForeground });
+    const { exporter, environment, root } = await setUp({ start: startForegroundProgram });
     const copy = join(root, 'copy');
     environment.PAGER = `${await script(
       root,
       'const [to, from] = process.argv.slice(2); require("fs").copyFileSync(from, to); process.exitCode = 3;',
     )} '${copy}'`;
-    expect(await takeAway.open('pager', ['one', 'two'], 'log', () => 1)).toBe(`${process.execPath} exited with code 3`);
+    expect(await exporter.open('pager', ['one', 'two'], 'log', () => 1)).toBe(`${process.execPath} exited with code 3`);
     expect(await readFile(copy, 'utf8')).toBe('one\ntwo\n');
   });
 
   it('is looked up in PATH, and told when it is not there or is no program', async () => {
-    const { takeAway, environment, root } = await setUp({ start: startForeground });
+    const { exporter, environment, root } = await setUp({ start: startForegroundProgram });
     environment.PATH = root;
-    expect(await takeAway.open('pager', ['one'], 'log', () => 1)).toBe(
+    expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBe(
       'found neither less nor more: set $PAGER to your pager',
     );
     environment.EDITOR = 'no-such-editor -w';
-    expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBe('program not found: no-such-editor ($EDITOR)');
+    expect(await exporter.open('editor', ['one'], 'log', () => 1)).toBe('program not found: no-such-editor ($EDITOR)');
     await chmod(await put(join(root, 'data'), 'no program'), 0o600);
     environment.EDITOR = join(root, 'data');
-    expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBe(
+    expect(await exporter.open('editor', ['one'], 'log', () => 1)).toBe(
       `${join(root, 'data')} ($EDITOR) could not be started: EACCES`,
     );
   });
@@ -380,15 +380,15 @@ describe('a real program', () => {
     ['when it is asked to', ''],
     ['though it is deaf', 'process.on("SIGTERM", () => {});'],
   ])('ends with us, %s', async (_name, begin) => {
-    const { takeAway, environment, root, temporaryFolder } = await setUp({ start: startForeground });
+    const { exporter, environment, root, temporaryFolder } = await setUp({ start: startForegroundProgram });
     const ready = join(root, 'ready');
     const source = `${begin} require("fs").writeFileSync(${JSON.stringify(ready)}, ""); setInterval(() => {}, 1000);`;
     environment.EDITOR = await script(root, source);
-    const opened = takeAway.open('editor', ['one'], 'log', () => 1);
+    const opened = exporter.open('editor', ['one'], 'log', () => 1);
     await vi.waitFor(() => stat(ready), { timeout: 60_000 });
-    await takeAway.close();
+    await exporter.close();
     expect(await opened).toBeNull();
     expect(await readdir(temporaryFolder)).toEqual([]);
-    expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBeNull();
+    expect(await exporter.open('editor', ['one'], 'log', () => 1)).toBeNull();
   });
 });

@@ -3,10 +3,10 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { defaultChoices } from '../../source/domain/deploy/choices.ts';
 import { releases } from '../../source/domain/releases.ts';
-import { planFiles, writeFiles, writtenContract } from '../../source/folder/deploy-files.ts';
-import { generateSecrets, withRendered } from '../../source/folder/render-machine.ts';
+import { planDeployFiles, readFolderContract, writePlannedFiles } from '../../source/folder/deploy-files.ts';
+import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import { generate } from '../../source/simulator/generate/commands.ts';
-import type { RunProgram } from '../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../source/talosctl/child.ts';
 import { imageOf, machineOf } from '../helpers/machines.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 
@@ -16,9 +16,9 @@ it.each([
   ['clusterName: lab\n', null],
 ])('finds the version that the cluster was made with: %j', async (text, expected) => {
   const folder = openSandbox().workingDirectory;
-  expect(await writtenContract(folder)).toBeNull();
+  expect(await readFolderContract(folder)).toBeNull();
   writeFileSync(path.join(folder, 'cluster.yaml'), text);
-  expect(await writtenContract(folder)).toBe(expected);
+  expect(await readFolderContract(folder)).toBe(expected);
 });
 
 it('installs the signed image of its platform on a machine with Secure Boot', async () => {
@@ -26,7 +26,7 @@ it('installs the signed image of its platform on a machine with Secure Boot', as
   const image = imageOf({ schematic: 'ID', contents, isSigned: true, platform: 'nocloud' });
   const machines = [machineOf({ image, processors: [] }), machineOf({ address: '10.0.0.2', processors: [] })];
   const folder = openSandbox().workingDirectory;
-  const files = await planFiles(folder, defaultChoices(machines, releases), machines, {
+  const files = await planDeployFiles(folder, defaultChoices(machines, releases), machines, {
     factory: 'factory.lan',
     running: null,
   });
@@ -54,7 +54,7 @@ it('takes the network and the virtual IP of a running cluster into a new folder,
   const folder = openSandbox().workingDirectory;
   const plan = async () => {
     const choices = defaultChoices(machines, releases, running);
-    const files = await planFiles(folder, choices, machines, { factory: 'factory.lan', running });
+    const files = await planDeployFiles(folder, choices, machines, { factory: 'factory.lan', running });
     return Object.fromEntries(files.map(({ file, text }) => [file, text]));
   };
   const files = await plan();
@@ -80,7 +80,7 @@ it('takes the network and the virtual IP of a running cluster into a new folder,
 });
 
 /** The simulated talosctl, for the files of this folder. */
-const run: RunProgram = async ({ arguments: argv }) => {
+const run: ProgramRunner = async ({ arguments: argv }) => {
   const out = { stdout: [] as string[], stderr: [] as string[] };
   const read = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : null);
   const exitCode = generate(argv, {
@@ -105,14 +105,17 @@ it.each(['v1.11', 'v1.13.3'])('writes what Talos accepts in a cluster that was m
   const machines = [machineOf({ talos: 'v1.14.7' })];
   const folder = openSandbox().workingDirectory;
   const choices = defaultChoices(machines, releases, running);
-  await writeFiles(folder, await planFiles(folder, choices, machines, { factory: 'factory.lan', running }));
+  await writePlannedFiles(
+    folder,
+    await planDeployFiles(folder, choices, machines, { factory: 'factory.lan', running }),
+  );
   const tools = {
     ...{ run, signal: new AbortController().signal },
     talosctl: { file: 'talosctl', leadingArguments: [], environment: {} },
   };
   writeFileSync(path.join(folder, 'secrets.yaml'), await generateSecrets(contract, null, tools));
   const machine = { address: '192.168.1.101', hostname: 'worker-1', role: 'worker' } as const;
-  const text = await withRendered(folder, machine, tools, async (file) => readFileSync(file, 'utf8'));
+  const text = await withRenderedConfig(folder, machine, tools, async (file) => readFileSync(file, 'utf8'));
   expect(text).toContain('hostname: worker-1');
   expect(text.includes('kind: HostnameConfig')).toBe(contract !== 'v1.11');
 });

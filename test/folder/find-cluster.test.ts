@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { findCluster } from '../../source/folder/find-cluster.ts';
-import type { Client } from '../../source/talosctl/client.ts';
+import type { TalosClient } from '../../source/talosctl/client.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { expectedOf } from '../helpers/folders.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
@@ -36,7 +36,7 @@ function clusterWith(etcd: readonly string[], up: readonly string[], folder = tm
     }),
   };
   return findCluster(
-    client as unknown as Client,
+    client as unknown as TalosClient,
     { endpoints: ['balancer.lan:50001'], nodes: ['10.0.0.4', endpoint] },
     folder,
   );

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { getContextCa } from '../../source/config/talosconfig.ts';
-import { findSecrets, findSecretsFrom, secretsIn } from '../../source/folder/find-secrets.ts';
+import { findSecrets, findSecretsUpwards, readSecretsFile } from '../../source/folder/find-secrets.ts';
 import { copyOf } from '../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;
@@ -39,18 +39,18 @@ it('the Kubernetes endpoint is not taken for the address of a control plane', as
   const cluster = 'cluster:\n  controlPlane:\n    endpoint: https://10.0.0.9:6443\n';
   const file = `${copy.top}/made/cp-1.yaml`;
   copy.put('made/cp-1.yaml', `${configuration('controlplane', 'S0VZ')}${cluster}`);
-  expect((await secretsIn(file))?.addresses).toEqual([]);
+  expect((await readSecretsFile(file))?.addresses).toEqual([]);
   copy.put('made/cp-1.yaml', `${configuration('controlplane', 'S0VZ')}${network}${cluster}`);
-  expect((await secretsIn(file))?.addresses).toEqual(['10.0.0.1']);
+  expect((await readSecretsFile(file))?.addresses).toEqual(['10.0.0.1']);
 });
 
 it('they are looked for at the usual places, and not in all of a repository', async () => {
   copy = copyOf('just-jinja');
   copy.put('.git/HEAD', '');
   copy.put('apps/controlplane.yaml', configuration('controlplane', 'S0VZ'));
-  expect(await findSecretsFrom(copy.top)).toBeNull();
+  expect(await findSecretsUpwards(copy.top)).toBeNull();
   copy.put('talos/made/cp-1.yaml', configuration('controlplane', 'S0VZ'));
-  expect(await findSecretsFrom(copy.top)).toMatchObject({ path: expect.stringContaining('cp-1.yaml') });
+  expect(await findSecretsUpwards(copy.top)).toMatchObject({ path: expect.stringContaining('cp-1.yaml') });
 });
 
 it('a talosconfig names its cluster by the same certificate', () => {

@@ -9,7 +9,7 @@ import {
   configSnippetLines,
   reassigned,
 } from '../../source/domain/drift/assignment.ts';
-import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
+import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { RunningCluster } from '../../source/folder/running.ts';
 import { matchFolder } from '../../source/state/apply/from-folder.ts';
 import { documentsOf } from '../helpers/configurations.ts';
@@ -45,7 +45,7 @@ async function read(files: Record<string, string>, options: Partial<FolderOption
     writeFileSync(join(top, file), text);
   }
   const started: string[] = [];
-  const reading = await openFolder({
+  const reading = await openConfigFolder({
     ...{ named: null, workingDirectory: top, command: null, isWanted: true, answers: store() },
     trust: { isTrusted: async () => false, add: async () => {} },
     talosctl: { file: 'talosctl', leadingArguments: [], environment: {} },

@@ -2,9 +2,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
+import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running.ts';
-import type { RunProgram } from '../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../source/talosctl/child.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
@@ -39,9 +39,9 @@ const clusterOf = (some: readonly RunningNode[], own?: NodeConfigReport): Runnin
 });
 
 /** Answers each start of a program, and notes it: as it is typed, with the folder left out. */
-function programs(answerOf: (line: string) => Partial<Awaited<ReturnType<RunProgram>>>) {
+function programs(answerOf: (line: string) => Partial<Awaited<ReturnType<ProgramRunner>>>) {
   const started: string[] = [];
-  const run: RunProgram = async (program) => {
+  const run: ProgramRunner = async (program) => {
     const line = [program.file, ...program.arguments].join(' ').replaceAll(`${top}/`, '');
     started.push(line);
     expect(program.folder).toBe(top);
@@ -51,7 +51,7 @@ function programs(answerOf: (line: string) => Partial<Awaited<ReturnType<RunProg
 }
 
 const open = (options: Partial<FolderOptions> = {}) =>
-  openFolder({
+  openConfigFolder({
     named: top,
     workingDirectory: top,
     command: null,
@@ -244,11 +244,11 @@ describe('secrets with patches', () => {
     const given = async () => ((await readWith(folder)) as { given: readonly string[] }).given;
     expect(await given()).toContain('Kubernetes version v1.36.1');
     const file = join(top, 'cluster.yaml');
-    expect(await folder.writeDown()).toBe(file);
+    expect(await folder.saveClusterSettings()).toBe(file);
     const written = readFileSync(file, 'utf8');
     expect(written).toContain('kubernetesVersion: v1.36.1\n');
     expect(await given()).toEqual(['installer image of each node', 'installation disk of each node']);
-    expect(await folder.writeDown()).toBeNull();
+    expect(await folder.saveClusterSettings()).toBeNull();
     put('cluster.yaml', written.replace('v1.36.1', '1.35.0').replace('https://', ''));
     expect(await readWith(folder)).toMatchObject({
       mistakes: [{ file: 'cluster.yaml', reason: 'endpoint must be an address, e.g. https://10.0.0.10:6443' }],

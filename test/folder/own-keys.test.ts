@@ -3,24 +3,24 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { logHint } from '../../source/domain/actions/judge.ts';
 import { setOwnKeys } from '../../source/domain/own-keys.ts';
-import { patchForFolder } from '../../source/folder/patches.ts';
-import { allowIt, missingBy, thenAgain } from '../../source/folder/whole.ts';
+import { buildPatchForFolder } from '../../source/folder/patches.ts';
+import { allowProgramRemedy, errorToMissingPart, refreshHint } from '../../source/folder/whole.ts';
 
 afterEach(() => setOwnKeys({}));
 
 it('names the keys of the user in texts', () => {
   setOwnKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
-  expect(allowIt('topf')).toContain('press m, then Ctrl+T,');
+  expect(allowProgramRemedy('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
-  expect(patchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
+  expect(buildPatchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
     problem: 'the node does not have it: f opens the file, to remove it there',
   });
   expect(logHint()).toBe('press g for its log');
 });
 
 it('tells a user of a command what to do without a key', () => {
-  expect(missingBy({ file: 'a.yaml', line: 2, reason: 'no' }).next).toBe('Correct it there.');
-  expect(thenAgain()).toBe('press r, or run the command again.');
+  expect(errorToMissingPart({ file: 'a.yaml', line: 2, reason: 'no' }).next).toBe('Correct it there.');
+  expect(refreshHint()).toBe('press r, or run the command again.');
 });
 
 it('names no fixed key anywhere', () => {

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { reportJson, reportText } from '../../source/commands/views/run.ts';
 import { findSecrets } from '../../source/folder/find-secrets.ts';
-import { commandOfSecrets } from '../../source/folder/heap/read-heap.ts';
+import { getFolderDecryptCommand } from '../../source/folder/heap/read-heap.ts';
 import type { LocalProgram } from '../../source/talosctl/child.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { driftView } from '../../source/views/drift/drift.ts';
@@ -168,7 +168,7 @@ describe('secrets that SOPS has encrypted', () => {
   it('leave the patches to compare, and ask before SOPS is run', async () => {
     const { top } = openEncrypted();
     const trust = { isTrusted: async () => false, add: async () => {} };
-    expect(await commandOfSecrets(top)).toEqual(['sops', '--decrypt', 'secrets.yaml']);
+    expect(await getFolderDecryptCommand(top)).toEqual(['sops', '--decrypt', 'secrets.yaml']);
     expect(await findSecrets(top)).toMatchObject({ path: join(top, 'secrets.yaml'), isEncrypted: true });
     const { folder, states, of } = await openCompared(top, changed, { trust }).compare();
     expect(folder).toMatchObject({
@@ -200,7 +200,7 @@ describe('secrets that SOPS has encrypted', () => {
     const patch = text('patches/all.yaml');
     put('patches/all.yaml', `${patch.replace('"8192"', 'ENC[AES256_GCM,data:x,type:str]')}sops:\n  version: 3.13.3\n`);
     const command = ['sops', '--decrypt', 'secrets.yaml', 'patches/all.yaml'];
-    expect(await commandOfSecrets(top)).toEqual(command);
+    expect(await getFolderDecryptCommand(top)).toEqual(command);
     const trust = { isTrusted: async () => false, add: async () => {} };
     const before = await openCompared(top, made, { trust }).compare();
     expect(before.folder).toMatchObject({ asks: command });

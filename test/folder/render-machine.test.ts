@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
-import { withChecked, withRendered } from '../../source/folder/render-machine.ts';
+import { withRenderedConfig, withValidatedConfigFile } from '../../source/folder/render-machine.ts';
 import { encryptIfSetUp } from '../../source/folder/sops.ts';
-import type { LocalProgram, RunProgram } from '../../source/talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
 const folders: string[] = [];
@@ -43,11 +43,11 @@ describe('the configuration of a machine', () => {
       'patches/nodes/intel.yaml': patch,
     });
     const calls: LocalProgram[] = [];
-    const run: RunProgram = async (call) => {
+    const run: ProgramRunner = async (call) => {
       calls.push(call);
       return { ...ended, stdout: call.arguments[0] === 'gen' ? 'machine: {}\n' : '' };
     };
-    const file = await withRendered(folder, ryzen, { talosctl, run, signal }, async (at) => {
+    const file = await withRenderedConfig(folder, ryzen, { talosctl, run, signal }, async (at) => {
       expect(readFileSync(at, 'utf8')).toBe('machine: {}\n');
       expect([statSync(at).mode & 0o777, statSync(dirname(at)).mode & 0o777]).toEqual([0o600, 0o700]);
       return at;
@@ -78,7 +78,7 @@ describe('the configuration of a machine', () => {
     };
     const folder = makeFolder({ 'secrets.yaml': `${secrets}${stringify(bundle)}`, 'cluster.yaml': cluster });
     // As talosctl 1.13: `Validate` in generate/secrets/bundle.go, and generate/init.go.
-    const run: RunProgram = async ({ arguments: words }) => {
+    const run: ProgramRunner = async ({ arguments: words }) => {
       if (words[0] !== 'gen') return ended;
       const given = parse(readFileSync(words[words.indexOf('--with-secrets') + 1] ?? '', 'utf8'));
       const { aescbcencryptionsecret: aescbc, secretboxencryptionsecret: secretbox } = given.secrets;
@@ -87,7 +87,7 @@ describe('the configuration of a machine', () => {
       return { ...ended, stdout: stringify({ machine: { type: 'controlplane' }, cluster: made }) };
     };
     const read = async (file: string) => parse(readFileSync(file, 'utf8'));
-    const made = await withRendered(folder, ryzen, { talosctl, run, signal }, read, stringify({ cluster: own }));
+    const made = await withRenderedConfig(folder, ryzen, { talosctl, run, signal }, read, stringify({ cluster: own }));
     expect(made.cluster).toEqual({ clusterName: 'homelab', ...own });
   });
 
@@ -109,15 +109,15 @@ describe('the configuration of a machine', () => {
       'cluster.yaml': cluster,
       'patches/cni.yaml': patch,
     });
-    const run: RunProgram = async () => ({ ...ended, stdout: 'machine: {}\n' });
-    const made = withRendered(folder, ryzen, { talosctl, run, signal }, async () => 'sent');
+    const run: ProgramRunner = async () => ({ ...ended, stdout: 'machine: {}\n' });
+    const made = withRenderedConfig(folder, ryzen, { talosctl, run, signal }, async () => 'sent');
     await expect(made).rejects.toThrow('patches/cni.yaml: unknown which nodes it is for');
   });
 
   it('is given to nobody with a placeholder for a value', async () => {
     const folder = makeFolder({ 'secrets.yaml': secrets, 'cluster.yaml': cluster });
-    const run: RunProgram = async () => ({ ...ended, stdout: 'machine: {token: "***"}\n' });
-    const made = withRendered(folder, ryzen, { talosctl, run, signal }, async () => 'sent');
+    const run: ProgramRunner = async () => ({ ...ended, stdout: 'machine: {token: "***"}\n' });
+    const made = withRenderedConfig(folder, ryzen, { talosctl, run, signal }, async () => 'sent');
     await expect(made).rejects.toThrow('the configuration of ryzen has no value for machine.token');
   });
 
@@ -133,7 +133,7 @@ describe('the configuration of a machine', () => {
     const opened: string[] = [];
     let read: readonly string[] = [];
     let place = '';
-    const run: RunProgram = async ({ file, arguments: words }) => {
+    const run: ProgramRunner = async ({ file, arguments: words }) => {
       if (file === 'sops') {
         opened.push(words.at(-1)?.replace(folder, '') ?? '');
         return { ...ended, stdout: 'in clear text' };
@@ -145,16 +145,16 @@ describe('the configuration of a machine', () => {
       }
       return ended;
     };
-    await withRendered(folder, ryzen, { talosctl, run, signal }, async () => {});
+    await withRenderedConfig(folder, ryzen, { talosctl, run, signal }, async () => {});
     expect(opened).toEqual(['/secrets.yaml', '/patches/all.yaml']);
     expect(read).toEqual(['in clear text', 'in clear text', patch]);
     expect(() => statSync(place)).toThrow('ENOENT');
-    const lost: RunProgram = async () => ({
+    const lost: ProgramRunner = async () => ({
       ...ended,
       exitCode: 128,
       stderr: 'no key could decrypt the data',
     });
-    await expect(withRendered(folder, ryzen, { talosctl, run: lost, signal }, async () => {})).rejects.toThrow(
+    await expect(withRenderedConfig(folder, ryzen, { talosctl, run: lost, signal }, async () => {})).rejects.toThrow(
       'secrets.yaml cannot be decrypted: no key could decrypt the data',
     );
   });
@@ -162,7 +162,7 @@ describe('the configuration of a machine', () => {
 
 it('encrypts only where SOPS is set up, up to the top of the repository', async () => {
   const calls: string[] = [];
-  const run: RunProgram = async ({ file, arguments: words }) => {
+  const run: ProgramRunner = async ({ file, arguments: words }) => {
     calls.push([file, ...words].join(' '));
     return ended;
   };
@@ -183,5 +183,7 @@ it.each([
     run: async () => answer({ exitCode: 1, stderr }),
     signal: new AbortController().signal,
   };
-  await expect(withChecked('ryzen', 'machine: {}', tools, async () => null)).rejects.toMatchObject({ hint });
+  await expect(withValidatedConfigFile('ryzen', 'machine: {}', tools, async () => null)).rejects.toMatchObject({
+    hint,
+  });
 });

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { findEdits, writeEdits } from '../../source/folder/version-edits.ts';
+import { findVersionEdits, writeVersionEdits } from '../../source/folder/version-edits.ts';
 import { findVersions } from '../../source/program/drift/drift-source.ts';
 import { copyOf, expectedOf, openCompared } from '../helpers/folders.ts';
 
@@ -42,7 +42,7 @@ it('after an upgrade, only the lines with the old versions are written', async (
     'talenv.yaml:4 kubernetesVersion: v1.36.1 → kubernetesVersion: v1.36.2',
   ]);
   if (typeof found === 'string') throw new Error(found);
-  expect(await writeEdits(found)).toEqual(['talenv.yaml']);
+  expect(await writeVersionEdits(found)).toEqual(['talenv.yaml']);
   expect(text('talenv.yaml')).toBe(upgraded(before));
   expect(statSync(`${top}/talenv.yaml`).mode & 0o777).toBe(0o640);
 });
@@ -56,7 +56,7 @@ it('a file that has changed since is not written', async () => {
   ]);
   put('topf.yaml', `${text('topf.yaml')}# mine\n`);
   if (typeof found === 'string') throw new Error(found);
-  await expect(writeEdits(found)).rejects.toThrow('topf.yaml was changed since');
+  await expect(writeVersionEdits(found)).rejects.toThrow('topf.yaml was changed since');
   expect(text('topf.yaml')).toContain('talosVersion: 1.13.3');
 });
 
@@ -114,7 +114,7 @@ it('changes no line of a file that is not UTF-8: its other bytes would be lost',
   const version = { place: { file, line: 2 }, from: '1.36.1', to: '1.36.2' };
   const edits = async (comment: string, encoding: 'latin1' | 'utf8') => {
     writeFileSync(file, `# ${comment}\nversion=v1.36.1\n`, encoding);
-    return (await findEdits(folder, [version])).edits.map(({ after }) => after);
+    return (await findVersionEdits(folder, [version])).edits.map(({ after }) => after);
   };
   expect(await edits('für alle', 'utf8')).toEqual(['version=v1.36.2']);
   expect(await edits('für alle', 'latin1')).toEqual([]);
@@ -126,9 +126,9 @@ it('keeps the line ends of a file', async () => {
   const file = path.join(folder, 'a.yaml');
   for (const end of ['\n', '\r\n', '\r']) {
     writeFileSync(file, `# for all${end}version: v1.36.1${end}`);
-    const found = await findEdits(folder, [{ place: { file, line: 2 }, from: '1.36.1', to: '1.36.2' }]);
+    const found = await findVersionEdits(folder, [{ place: { file, line: 2 }, from: '1.36.1', to: '1.36.2' }]);
     expect(found.edits.map(({ after }) => after)).toEqual(['version: v1.36.2']);
-    await writeEdits(found);
+    await writeVersionEdits(found);
     expect(readFileSync(file, 'utf8')).toBe(`# for all${end}version: v1.36.2${end}`);
   }
   rmSync(folder, { recursive: true });
@@ -140,6 +140,6 @@ it('after a change of extensions, the image gets the new schematic together with
   const changed = (yaml: string) => yaml.replace(/\/[0-9a-f]{64}:v[\d.]+/, `/${'ab'.repeat(32)}:v1.13.14`);
   const found = await find(top, (node) => (node === 'ryzen' ? changed(before) : text(`${node}.yaml`)));
   if (typeof found === 'string') throw new Error(found);
-  expect(await writeEdits(found)).toEqual(['ryzen.yaml']);
+  expect(await writeVersionEdits(found)).toEqual(['ryzen.yaml']);
   expect(text('ryzen.yaml')).toBe(changed(before));
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { compareConfigurations } from '../../source/domain/drift/compare.ts';
-import { lineInPatch } from '../../source/folder/whole.ts';
+import { findLineInPatch } from '../../source/folder/whole.ts';
 import { createLineFinder } from '../../source/talosctl/parse/configuration-documents.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 
@@ -17,7 +17,7 @@ labels:
   const onNode = documentsOf('{kind: KubeNodeConfig, labels: {rack: x, row: y}}');
   const file = { documents: documentsOf(patch), lineOf: createLineFinder(patch) };
   const differences = compareConfigurations(wanted, onNode, () => null);
-  expect(differences.map((one) => lineInPatch(file, one))).toEqual([3, 7]);
+  expect(differences.map((one) => findLineInPatch(file, one))).toEqual([3, 7]);
 });
 
 it('labels without quotes are texts, as Talos reads them', () => {

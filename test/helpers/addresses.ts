@@ -1,4 +1,4 @@
-import type { Call, CallResult, Runner } from '../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 /** Nobody answers there: the simulated talosctl has no route to it. */
 const nowhere = '10.255.255.254';
@@ -15,7 +15,7 @@ export interface Addresses {
   /** What `etcd members` lists for a machine, by its address in the scenario. */
   readonly peers: Map<string, string>;
   /** Takes the place of the simulated talosctl. */
-  readonly run: (call: Call, runner: Pick<Runner, 'run'>) => Promise<CallResult>;
+  readonly run: (call: RunnerCall, runner: Pick<TalosctlRunner, 'run'>) => Promise<CallResult>;
 }
 
 const escaped = (address: string): string => address.replaceAll('.', String.raw`\.`);
@@ -32,7 +32,7 @@ export function createAddresses(): Addresses {
   const listed = new Map<string, readonly string[] | null>();
   const peers = new Map<string, string>();
 
-  function listedText({ command }: Call, text: string): string {
+  function listedText({ command }: RunnerCall, text: string): string {
     if (command[1] === 'addresses') {
       return [...listed].reduce((all, [real, addresses]) => {
         const first = addresses?.includes(real) ? undefined : addresses?.[0];
@@ -55,7 +55,7 @@ export function createAddresses(): Addresses {
     return objects.join('');
   }
 
-  async function askOne(call: Call, node: string, runner: Pick<Runner, 'run'>): Promise<CallResult> {
+  async function askOne(call: RunnerCall, node: string, runner: Pick<TalosctlRunner, 'run'>): Promise<CallResult> {
     const real = holders.has(node) ? (holders.get(node) ?? nowhere) : node;
     const answer = await runner.run({ ...call, nodes: [real] });
     const stdout = listedText(call, answer.stdout);

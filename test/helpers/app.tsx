@@ -51,7 +51,7 @@ export interface AppFrameOptions {
   readonly start?: Partial<ViewState>;
   readonly faults?: Faults;
   readonly readContainers?: ReadContainers;
-  readonly takeAway?: Partial<ExportSource>;
+  readonly exporter?: Partial<ExportSource>;
   readonly memoryBytes?: number;
   readonly upgrade?: UpgradeSource;
   readonly sources?: Partial<PageSources>;
@@ -143,7 +143,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
       });
     },
     readContainers: options.readContainers ?? (async () => []),
-    takeAway: { ...strictTakeAway(asked), ...options.takeAway },
+    exporter: { ...strictTakeAway(asked), ...options.exporter },
     faults,
     upgrade: options.upgrade ?? fakeUpgrade((chosen) => planFor(selectNodes(cluster.getState().nodes), chosen)),
     sources: fakeEveryday(options.sources),

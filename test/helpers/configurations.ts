@@ -1,8 +1,8 @@
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ConfigurationDocument } from '../../source/domain/drift/difference.ts';
-import { readNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
-import { readDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
+import { parseNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
+import { parseConfigDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
 
 const folder = 'test/fixtures/configurations';
 
@@ -10,7 +10,7 @@ const folder = 'test/fixtures/configurations';
 export const recorded = (version: string, file: string): string => readFileSync(`${folder}/${version}/${file}`, 'utf8');
 
 export function documentsOf(text: string): readonly ConfigurationDocument[] {
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(`${read.reason}, line ${read.line}`);
   return read.documents;
 }
@@ -18,7 +18,7 @@ export function documentsOf(text: string): readonly ConfigurationDocument[] {
 /** The configurations that a recorded node has, by id. */
 export function nodeConfigurations(version: string, recording: string) {
   const { stdout } = JSON.parse(recorded(version, `${recording}.json`)) as { stdout: string };
-  return Object.fromEntries(readNodeConfigurations(stdout).map((one) => [one.id, one]));
+  return Object.fromEntries(parseNodeConfigurations(stdout).map((one) => [one.id, one]));
 }
 
 export function publicKeyOf(pem: string): string | null {

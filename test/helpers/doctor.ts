@@ -41,7 +41,7 @@ export interface Case {
   readonly cluster?: ClusterState;
   readonly read?: Partial<Record<Name, Partial<NodeDetails>>>;
   readonly muted?: readonly string[];
-  readonly strangers?: Readonly<Record<string, WithoutCredentials>>;
+  readonly insecureResponses?: Readonly<Record<string, WithoutCredentials>>;
   readonly warnings?: DoctorState['warnings'];
   readonly changes?: DoctorState['changes'];
   readonly wayBack?: DoctorState['wayBack'];
@@ -52,7 +52,7 @@ export function doctorInput({
   cluster,
   read = {},
   muted = [],
-  strangers = {},
+  insecureResponses = {},
   warnings,
   changes = [],
   wayBack = null,
@@ -65,7 +65,7 @@ export function doctorInput({
     ...nothingExamined,
     nodes,
     warnings: warnings ?? none,
-    strangers,
+    insecureResponses,
     changes,
     wayBack,
     muted,

@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { DriftState, FolderView, NodeComparison } from '../../source/domain/drift/drift-state.ts';
 import { nodeDrift, type Pending } from '../../source/domain/drift/node-drift.ts';
-import { patchText } from '../../source/folder/patches.ts';
+import { buildPatchForNode } from '../../source/folder/patches.ts';
 import { patchQuestion } from '../../source/program/drift/assign-patches.ts';
 import type { DriftSource } from '../../source/ui/core/data-sources.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
@@ -39,7 +39,7 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
     getState: store.getState,
     subscribe: store.subscribe,
     refresh: () => asked.push('refresh'),
-    patch: patchText,
+    patch: buildPatchForNode,
     patches: patchQuestion({ store, read: async () => {} }, async () => ({
       async assign(_folder, answers) {
         asked.push(`assign ${JSON.stringify(answers)}`);
@@ -73,7 +73,7 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
       asked.push('write versions');
       return { isWritten: true, message: 'written: talconfig.yaml' };
     },
-    async writeDown() {
+    async saveClusterSettings() {
       asked.push('write down');
       return 'written';
     },

@@ -90,7 +90,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       forFolder: unexpected('patch for the folder'),
       findVersions: unexpected('look for versions'),
       writeVersions: unexpected('write versions'),
-      writeDown: unexpected('write into the folder'),
+      saveClusterSettings: unexpected('write into the folder'),
       trust: unexpected('trust a folder'),
       patches: { propose: () => {}, change: unexpected('assign a patch'), save: unexpected('save patches') },
     },
@@ -108,7 +108,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       command: () => null,
       renew: unexpected('renew the certificate'),
       reset: () => {},
-      regainCommand: () => '',
+      recoveryCommand: () => '',
     },
     contexts: {
       getState: () => noContexts,

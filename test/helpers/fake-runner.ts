@@ -1,4 +1,4 @@
-import type { Call, CallResult, Runner, StreamCall } from '../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall, StreamCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { replay } from './replay.ts';
 
 /** An answer of talosctl that ended by itself. */
@@ -7,11 +7,11 @@ export function answer(parts: Partial<CallResult>): CallResult {
 }
 
 /** "get members -o json -n 192.168.1.101 -e 127.0.0.1": how expectations name a call. */
-export function callText({ command, nodes, endpoint }: Call | StreamCall): string {
+export function callText({ command, nodes, endpoint }: RunnerCall | StreamCall): string {
   return `${command.join(' ')} -n ${nodes.join(',')} -e ${endpoint}`;
 }
 
-export interface FakeRunner extends Runner {
+export interface FakeRunner extends TalosctlRunner {
   readonly calls: readonly string[];
   /** Fails when an expected call never came. */
   verify(): void;

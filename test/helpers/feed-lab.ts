@@ -5,8 +5,8 @@ import { type ClusterState, initialCluster } from '../../source/state/cluster.ts
 import { createFeed, type Feed } from '../../source/state/feed.ts';
 import type { PollIntervals } from '../../source/state/schedule.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Call, CallResult, Runner } from '../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import type { Addresses } from './addresses.ts';
 import { type SimulatedRunner, simulatedRunner } from './simulated-runner.ts';
 
@@ -47,9 +47,9 @@ export interface FeedLabOptions {
   /** Other addresses than those of the scenario. */
   readonly addresses?: Addresses;
   /** Stands between the engine and the simulated talosctl. */
-  readonly intercept?: (call: Call, answer: () => Promise<CallResult>) => Promise<CallResult>;
+  readonly intercept?: (call: RunnerCall, answer: () => Promise<CallResult>) => Promise<CallResult>;
   /** Instead of the simulated streams. */
-  readonly follow?: Runner['follow'];
+  readonly follow?: TalosctlRunner['follow'];
   /** What talosctl saves is on the disk. */
   readonly writesFiles?: boolean;
 }
@@ -68,7 +68,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
   } = options;
   const simulated = simulatedRunner({ ...homelab(Date.now()), ...scenario, faults }, { writesFiles });
   const { addresses: odd } = options;
-  const runner = odd ? { ...simulated, run: (call: Call) => odd.run(call, simulated) } : simulated;
+  const runner = odd ? { ...simulated, run: (call: RunnerCall) => odd.run(call, simulated) } : simulated;
   const store = createClusterStore(
     initialCluster({
       context: 'homelab',
@@ -82,7 +82,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
     }),
   );
   const feed = createFeed({
-    client: createClient({
+    client: createTalosClient({
       ...runner,
       run: (call) => intercept(call, () => runner.run(call)),
       ...(options.follow ? { follow: options.follow } : {}),
@@ -94,7 +94,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
     random: () => 0.5,
   });
   feed.start();
-  feed.keepUp();
+  feed.keepUpdated();
   return {
     runner,
     store,

@@ -1,4 +1,4 @@
-import { getPartCommand, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { getPartCommand, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
 import { initialChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
@@ -22,7 +22,7 @@ export async function fileReadings(
 ): Promise<Readings> {
   const readings = await Promise.all(
     parts.map(async (part) => {
-      const wanted: WantedPart = { part, words: part === 'mounts' ? [] : [path] };
+      const wanted: PartRequest = { part, words: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${getPartCommand(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
       return isFile ? [] : [[wantedKey(part, ...wanted.words), reported(partValue(wanted, stdout, start))] as const];

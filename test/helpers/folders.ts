@@ -5,9 +5,9 @@ import { createStore } from 'zustand/vanilla';
 import { placeText } from '../../source/domain/drift/difference.ts';
 import { comparisonText, type DriftState } from '../../source/domain/drift/drift-state.ts';
 import { wantedBy } from '../../source/domain/drift/node-drift.ts';
-import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
+import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import { compareNodes, matchedNode } from '../../source/state/drift/compare-nodes.ts';
-import type { LocalProgram, RunProgram } from '../../source/talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { clusterOf } from './cluster.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
@@ -73,13 +73,13 @@ export function openCompared(
   hostnames: Partial<Record<Machine, string>> = {},
 ) {
   const started: string[] = [];
-  const run: RunProgram = async (program) => {
+  const run: ProgramRunner = async (program) => {
     // What names no file of the folder is run anywhere.
     if (![top, '/'].includes(program.folder)) throw new Error(`run in ${program.folder}`);
     started.push([program.file, ...program.arguments].join(' ').replaceAll(top, '.'));
     return options.run ? options.run(program) : answer({ exitCode: 1, stderr: 'not expected' });
   };
-  const folder = openFolder({
+  const folder = openConfigFolder({
     named: top,
     workingDirectory: top,
     command: null,

@@ -1,10 +1,10 @@
-import { displayWidth, graphemes } from '../../source/text/width.ts';
+import { displayWidth, splitGraphemes } from '../../source/text/width.ts';
 
 /** What has to be true of a frame at any size. Each function returns what is wrong; nothing when all is well. */
 
 /** A line as terminal columns: the right half of a wide character is an empty string. */
 const columnsOf = (line: string): readonly string[] =>
-  graphemes(line).flatMap((character) =>
+  splitGraphemes(line).flatMap((character) =>
     displayWidth(character) === 2 ? [character, ''] : displayWidth(character) === 0 ? [] : [character],
   );
 

@@ -7,7 +7,7 @@ import { begin } from '../../source/domain/run/machine.ts';
 import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import type { RunNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
-import type { GateEnd, GateOptions } from '../../source/run-step/run-gate.ts';
+import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import {
   createNewConfigurations,
@@ -20,8 +20,8 @@ import { createSurveyStore, type SurveyStore } from '../../source/state/prefligh
 import { createEffectHandlers } from '../../source/state/run/hands/create-hands.ts';
 import type { EffectHandlers, HandlerOptions } from '../../source/state/run/hands.ts';
 import { createControlPlanes } from '../../source/state/upgrade-k8s/control-planes.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Call, CallResult } from '../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
 import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
@@ -61,11 +61,11 @@ export interface HandsLab extends FeedLab {
     readonly options: GateOptions;
   }[];
   /** What the gate command does at its next tries; 0 when there is nothing more. */
-  readonly gateEnds: GateEnd[];
+  readonly gateEnds: GateResult[];
   /** Calls made through the hands and the survey, as `callText` has them, with their time limits. */
   readonly calls: { readonly text: string; readonly timeoutMs: number }[];
   /** Takes the place of single answers. */
-  intercept: (call: Call) => Promise<CallResult> | undefined;
+  intercept: (call: RunnerCall) => Promise<CallResult> | undefined;
   /** A run of the three nodes, before anything was done. */
   begin(changes?: Partial<RunState['plan']>): RunState;
   stop(): void;
@@ -100,7 +100,7 @@ export function openHands(
       readonly readKubernetes?: () => Promise<KubernetesReport>;
     } = {},
 ): OpenHands {
-  const { readKubernetes = async () => report, client = createClient(runner) } = options;
+  const { readKubernetes = async () => report, client = createTalosClient(runner) } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
   const askPractice: HandlerOptions['requestReadyz'] = async (_, { host }) => {
@@ -162,7 +162,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
   await vi.advanceTimersByTimeAsync(5000);
   const folder = mkdtempSync(path.join(tmpdir(), 'hands-'));
   const calls: HandsLab['calls'] = [];
-  const client = createClient({
+  const client = createTalosClient({
     ...feedLab.runner,
     run(call) {
       calls.push({ text: callText(call), timeoutMs: call.timeoutMs });

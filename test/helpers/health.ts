@@ -1,12 +1,12 @@
 import type { HealthReport, HealthStep } from '../../source/domain/health/types.ts';
-import { createHealthProgress } from '../../source/talosctl/parse/health.ts';
+import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';
 import { readRecordings } from './recordings.ts';
 
 /** What talosctl has printed in this scenario, as steps; the one it waited for has failed. */
 export function recordedSteps(version: string, scenario: string): readonly HealthStep[] {
   const recording = readRecordings(version, scenario).find(({ argv }) => argv[0] === 'health');
   if (!recording) throw new Error(`no health in ${version}/${scenario}`);
-  const progress = createHealthProgress();
+  const progress = createHealthProgressParser();
   progress.push(recording.stderr);
   return progress.steps();
 }

@@ -3,9 +3,9 @@ import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
 import type { Channel, Stream } from '../../source/state/channel.ts';
 import { createLogStore, createLogTail, type LogState, type LogTailOptions } from '../../source/state/logs/log-tail.ts';
-import type { Runner, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
-export const ended = (stderr = '', exitCode: number | null = 1): StreamEnd => ({
+export const ended = (stderr = '', exitCode: number | null = 1): StreamResult => ({
   stderr,
   exitCode,
   durationMs: 1,
@@ -65,7 +65,7 @@ export interface SpokenChild {
   /** Lines of its first node. */
   print(...lines: readonly string[]): void;
   printOf(node: string, ...lines: readonly string[]): void;
-  end(end?: StreamEnd): void;
+  end(end?: StreamResult): void;
 }
 
 /** A tail whose children the test speaks for; readings of the end of a log (probes) stand apart. */
@@ -73,7 +73,7 @@ export function openSpokenTail(changes: Partial<LogTailOptions> = {}) {
   const children: SpokenChild[] = [];
   const readings: SpokenChild[] = [];
   const follow: Channel['follow'] = (nodes, stream) => {
-    const { promise, resolve } = Promise.withResolvers<StreamEnd>();
+    const { promise, resolve } = Promise.withResolvers<StreamResult>();
     const printOf = (node: string, ...lines: readonly string[]) =>
       stream.onBytes(Buffer.from(lines.map((line) => `${node}: ${line}\n`).join('')));
     const child: SpokenChild = {
@@ -99,6 +99,6 @@ export function openSpokenTail(changes: Partial<LogTailOptions> = {}) {
 }
 
 /** How a channel follows, for a runner: always through the same endpoint. */
-export function followThrough(runner: Runner, endpoint: string): Channel['follow'] {
+export function followThrough(runner: TalosctlRunner, endpoint: string): Channel['follow'] {
   return (nodes, stream) => runner.follow({ ...stream, nodes, endpoint });
 }

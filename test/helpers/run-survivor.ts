@@ -21,7 +21,7 @@ export interface Blow {
   readonly node?: string;
   readonly kills: readonly Victim[];
   /** What a talos-tui that is started again says of it; null where the run is over. */
-  readonly says: RegExp | null;
+  readonly wording: RegExp | null;
 }
 
 /** Before a node has its step. */
@@ -29,7 +29,7 @@ export const waiting = (at: Stage, node: string, victim: Victim = 'talos-tui'): 
   at,
   node,
   kills: [victim],
-  says: new RegExp(`nothing was started: .*${node}`),
+  wording: new RegExp(`nothing was started: .*${node}`),
 });
 
 /** While a node has its step. */
@@ -37,7 +37,7 @@ export const working = (at: Stage, node: string, ...kills: readonly Victim[]): B
   at,
   node,
   kills,
-  says: new RegExp(`talosctl (upgrade|reboot) of ${node} |${node}: `),
+  wording: new RegExp(`talosctl (upgrade|reboot) of ${node} |${node}: `),
 });
 
 /** What is over in a moment on a quick machine waits until it was hit. */
@@ -71,7 +71,7 @@ async function openSurvivor(): Promise<Survivor> {
   }
 
   /** @param next - a talos-tui takes seconds to start: where the same node is hit again, its talosctl waits for that */
-  async function strike({ at, node, kills, says }: Blow, next: Blow | undefined): Promise<void> {
+  async function strike({ at, node, kills, wording }: Blow, next: Blow | undefined): Promise<void> {
     const waits = isLeft(kills) && node !== undefined && next?.node === node ? lab.mutating() : [];
     killAll(waits, 'SIGSTOP');
     if (kills.includes('supervisor')) killAll(lab.supervisors());
@@ -83,7 +83,7 @@ async function openSurvivor(): Promise<Survivor> {
     if (kills.includes('terminal')) await hangUp(terminal);
     if (at === 'uncordon') release();
     holdFor(next);
-    if (isLeft(kills)) await again(says);
+    if (isLeft(kills)) await again(wording);
     killAll(waits, 'SIGCONT');
   }
 

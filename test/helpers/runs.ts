@@ -45,7 +45,7 @@ export function progressOf(state: RunState, patch: Partial<RunProgress> = {}): R
       endedAt: own.state === 'done' ? startedAt + 60_000 + 161_000 : null,
     })),
     step: null,
-    sightings: null,
+    milestones: null,
     trialEndsAt: null,
     activity: null,
     checks: checksWith(check('certificate', [finding('warning', 'the certificate expires in 27 days')])),

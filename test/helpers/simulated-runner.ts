@@ -7,11 +7,11 @@ import { createActionObserver, encoded } from '../../source/simulator/folder.ts'
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';
-import { fileArgument } from '../../source/talosctl/private-file.ts';
-import type { Call, CallResult, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import { privateFileArgument } from '../../source/talosctl/private-file.ts';
+import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';
 
-export interface SimulatedRunner extends Runner {
+export interface SimulatedRunner extends TalosctlRunner {
   /** Every call so far: when (ms since the epoch) and what. */
   readonly calls: { readonly at: number; readonly text: string }[];
   fault(fault: Fault): void;
@@ -77,13 +77,13 @@ export function simulatedRunner(
   /** @param input - what it reads as the file that nobody else can open */
   const filesWith = (input: string | null): Files => ({
     has: (path) => writesFiles && existsSync(path),
-    read: (path) => (path === fileArgument ? input : null),
+    read: (path) => (path === privateFileArgument ? input : null),
     readBytes: (path) => (writesFiles && existsSync(path) ? readFileSync(path) : null),
     write: (path, content, mode) => writesFiles && writeFileSync(path, content, { mode }),
     makeFolder: (path) => writesFiles && mkdirSync(path, { recursive: true }),
   });
 
-  async function run(call: Call): Promise<CallResult> {
+  async function run(call: RunnerCall): Promise<CallResult> {
     const startedAt = Date.now();
     calls.push({ at: startedAt, text: callText(call) });
     const timeout = new AbortController();
@@ -122,14 +122,14 @@ export function simulatedRunner(
     }
   }
 
-  async function follow(call: StreamCall): Promise<StreamEnd> {
+  async function follow(call: StreamCall): Promise<StreamResult> {
     const startedAt = Date.now();
     calls.push({ at: startedAt, text: callText(call) });
     const broken = new AbortController();
     const signal = AbortSignal.any([call.signal, stopping.signal, broken.signal]);
     let left = cutAfter(call) ?? Number.POSITIVE_INFINITY;
     let stderr = '';
-    const end = (exitCode: number | null): StreamEnd => {
+    const end = (exitCode: number | null): StreamResult => {
       const durationMs = Date.now() - startedAt;
       if (broken.signal.aborted && !call.signal.aborted) {
         return { stderr: stderr + brokenOff, exitCode: 1, durationMs, failure: null };

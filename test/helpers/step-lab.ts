@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
 import { followStep } from '../../source/run-step/follow-step.ts';
-import { type ProcessIdentity, toIdentity } from '../../source/run-step/process-identity.ts';
+import { type ProcessIdentity, parseProcessIdentity } from '../../source/run-step/process-identity.ts';
 import {
   findWriterPids,
+  getStepFiles,
+  readStepState,
   type StepCommand,
   type StepState,
-  stateOfStep,
-  stepFiles,
 } from '../../source/run-step/step-state.ts';
 
 const helper = (name: string): string => path.join(import.meta.dirname, name);
@@ -44,7 +44,7 @@ export function interference(program: string, how: Readonly<Record<string, strin
 export function openStepLab(environment: Readonly<Record<string, string>> = {}): StepLab {
   const root = mkdtempSync(path.join(tmpdir(), 'talos-tui-run-step-'));
   const folder = path.join(root, 'steps', '1');
-  const files = stepFiles(folder);
+  const files = getStepFiles(folder);
   const read: StepLab['read'] = (file) => readFileSync(files[file], 'utf8');
   const letGo = (): void => writeFileSync(path.join(root, 'go'), '');
   return {
@@ -62,7 +62,7 @@ export function openStepLab(environment: Readonly<Record<string, string>> = {}):
     letGo,
     read,
     identity(file) {
-      const identity = toIdentity(JSON.parse(readFileSync(files[file], 'utf8')));
+      const identity = parseProcessIdentity(JSON.parse(readFileSync(files[file], 'utf8')));
       if (identity === null) throw new Error(`no identity in ${files[file]}`);
       return identity;
     },
@@ -72,7 +72,7 @@ export function openStepLab(environment: Readonly<Record<string, string>> = {}):
       }, patience),
     untilState: (kind) =>
       vi.waitFor(() => {
-        const state = stateOfStep(folder);
+        const state = readStepState(folder);
         if (state.kind !== kind) throw new Error(`${state.kind} instead of ${kind}`);
         return state;
       }, patience),

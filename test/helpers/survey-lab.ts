@@ -4,8 +4,8 @@ import type { ClusterState } from '../../source/state/cluster.ts';
 import { createSurvey, type SurveyOptions, type SurveyReader } from '../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Call, CallResult, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { answer, callText, replayRunner } from './fake-runner.ts';
 
@@ -25,8 +25,8 @@ export interface SurveyLab {
 export interface SurveyLabOptions {
   readonly cluster?: ClusterState;
   /** Instead of the recordings; undefined leaves it to them. */
-  readonly run?: (call: Call) => Promise<CallResult> | undefined;
-  readonly follow?: (call: StreamCall) => Promise<StreamEnd> | undefined;
+  readonly run?: (call: RunnerCall) => Promise<CallResult> | undefined;
+  readonly follow?: (call: StreamCall) => Promise<StreamResult> | undefined;
   readonly readProgramVersion?: SurveyOptions['readProgramVersion'];
   readonly programs?: Parameters<typeof createSurveyStore>[0];
 }
@@ -47,7 +47,7 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
   const calls: string[] = [];
   const running = { now: 0, max: 0 };
 
-  async function counted<T>(call: Call | StreamCall, work: () => Promise<T>, otherwise: T): Promise<T> {
+  async function counted<T>(call: RunnerCall | StreamCall, work: () => Promise<T>, otherwise: T): Promise<T> {
     calls.push(callText(call));
     running.now++;
     running.max = Math.max(running.max, running.now);
@@ -57,16 +57,16 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
       running.now--;
     }
   }
-  const byRecording = (call: Call): Promise<CallResult> =>
+  const byRecording = (call: RunnerCall): Promise<CallResult> =>
     call.command[0] === 'kubeconfig'
       ? Promise.resolve(answer(call.file ? { file: 'kubeconfig' } : { stdout: 'kubeconfig' }))
       : recorded.run(call);
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: (call) => counted(call, () => options.run?.(call) ?? byRecording(call), aborted),
     follow: (call) => counted(call, () => options.follow?.(call) ?? recorded.follow(call), aborted),
     async stop() {},
   };
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const endpoint = '127.0.0.1';
   const cluster = createClusterStore(options.cluster ?? clusterOf(homelabNodes));
   const survey = createSurveyStore(options.programs ?? [{ path: 'talosctl', minor: null }]);

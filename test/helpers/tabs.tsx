@@ -3,7 +3,7 @@ import type { Failure } from '../../source/domain/failure.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
-import { getPart, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
 import { initialChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
@@ -21,7 +21,7 @@ export type Readings = Record<string, PartReading<unknown>>;
 
 /** What a part reads out of what talosctl has printed. @throws Error where it reads nothing */
 export function partValue(
-  { part, words }: WantedPart,
+  { part, words }: PartRequest,
   stdout: string,
   now: number = readAt,
   asked: readonly string[] = [ryzen],

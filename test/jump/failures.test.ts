@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sshFailure } from '../../source/jump/failures.ts';
+import { classifySshFailure } from '../../source/jump/failures.ts';
 
 /** As OpenSSH 9.2 says it. */
 const said: readonly (readonly [string, string, boolean])[] = [
@@ -18,13 +18,13 @@ const said: readonly (readonly [string, string, boolean])[] = [
 ];
 
 describe('why a jump host cannot be reached', () => {
-  it.each(said)('%s', (words, message, isWorthAnotherTry) => {
-    const failure = sshFailure('kim@h', words);
+  it.each(said)('%s', (words, message, isRetryable) => {
+    const failure = classifySshFailure('kim@h', words);
     expect(failure.message).toContain('the jump host kim@h');
     expect(failure.message).toContain(message);
-    expect(failure).toMatchObject({ kind: 'jump-host', isWorthAnotherTry });
+    expect(failure).toMatchObject({ kind: 'jump-host', isRetryable });
     // Whoever has to do something is told what.
-    if (!isWorthAnotherTry) expect(failure.hint).toMatch(/ssh|jumpHost/);
+    if (!isRetryable) expect(failure.hint).toMatch(/ssh|jumpHost/);
   });
 
   it.each([
@@ -33,19 +33,22 @@ describe('why a jump host cannot be reached', () => {
     ['not-started', '', 'ssh cannot be started on this machine', false],
     ['silent', '', 'is not responding', true],
   ] as const)('is known without the words of ssh: %s', (cause, output, message, isWorthAnotherTry) => {
-    const failure = sshFailure('kim@h', output, false, cause);
+    const failure = classifySshFailure('kim@h', output, false, cause);
     expect(failure.message).toContain(message);
-    expect(failure.isWorthAnotherTry).toBe(isWorthAnotherTry);
+    expect(failure.isRetryable).toBe(isWorthAnotherTry);
   });
 
   it('is the password that nobody can type any more, where the login was taken before', () => {
     const refused = 'kim@h: Permission denied (publickey,password).';
-    expect(sshFailure('kim@h', refused, true).hint).toContain('restart talos-tui');
-    expect(sshFailure('kim@h', refused).hint).toContain('run `ssh kim@h` for details');
+    expect(classifySshFailure('kim@h', refused, true).hint).toContain('restart talos-tui');
+    expect(classifySshFailure('kim@h', refused).hint).toContain('run `ssh kim@h` for details');
   });
 
   it('has the last words of ssh where nobody knows them, without what they could do to a terminal', () => {
-    const { message } = sshFailure('h\u001b[31m', 'one\n\u001b]0;x\u0007client_loop: send disconnect: Broken pipe\n');
+    const { message } = classifySshFailure(
+      'h\u001b[31m',
+      'one\n\u001b]0;x\u0007client_loop: send disconnect: Broken pipe\n',
+    );
     expect(message).toBe('the connection to the jump host h is lost: client_loop: send disconnect: Broken pipe');
   });
 });

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { controlPathIn, findLiveControlSocket, makeControlFolder } from '../../source/jump/jump-host.ts';
+import { findLiveControlSocket, getControlSocketPath, makeControlFolder } from '../../source/jump/jump-host.ts';
 
 it('is the connection of the next talos-tui to the same jump host, and of no other', () => {
   const parent = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
   const host = { destination: 'kim@bastion', port: null };
   const connect = (to: typeof host): string => {
-    const socket = controlPathIn(makeControlFolder(parent, to));
+    const socket = getControlSocketPath(makeControlFolder(parent, to));
     writeFileSync(socket, '');
     return socket;
   };

@@ -4,13 +4,13 @@ import { appendFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createRunnerThere } from '../../source/jump/runner-there.ts';
-import { workerLine } from '../../source/jump/scripts.ts';
-import { createWorkers, type Workers } from '../../source/jump/workers.ts';
+import { createRemoteRunner } from '../../source/jump/runner-there.ts';
+import { workerCommand } from '../../source/jump/scripts.ts';
+import { createWorkerPool, type RemoteWorkerPool } from '../../source/jump/workers.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
 const target = { endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
-const opened: Workers[] = [];
+const opened: RemoteWorkerPool[] = [];
 afterEach(() => {
   for (const workers of opened.splice(0)) workers.close();
 });
@@ -19,12 +19,12 @@ afterEach(() => {
 function openThere(shell = 'sh', kept = 4) {
   const logins = path.join(mkdtempSync(path.join(folder, 'at-')), 'logins');
   writeFileSync(logins, '');
-  const workers = createWorkers(() => {
+  const workers = createWorkerPool(() => {
     appendFileSync(logins, '.');
-    return spawn(shell, ['-c', `echo Welcome; ${workerLine}`], { detached: true });
+    return spawn(shell, ['-c', `echo Welcome; ${workerCommand}`], { detached: true });
   }, kept);
   opened.push(workers);
-  const runner = createRunnerThere(workers, ({ command }) => command);
+  const runner = createRemoteRunner(workers, ({ command }) => command);
   return { runner, logins: () => readFileSync(logins, 'utf8').length };
 }
 
@@ -88,7 +88,7 @@ it('one that is not there says so, and one that floods is cut', async () => {
 });
 
 it('a program ends with the connection', async () => {
-  const session = spawn('sh', ['-c', workerLine]);
+  const session = spawn('sh', ['-c', workerCommand]);
   const mark = '0'.repeat(32);
   session.stdin.write(`${mark} sh -c 'echo $$; exec sleep 1000'\n`);
   let text = '';
@@ -104,8 +104,8 @@ it('a program ends with the connection', async () => {
 });
 
 it('a login that is refused is told by what ssh says', async () => {
-  const workers = createWorkers(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), 4);
-  const runner = createRunnerThere(workers, ({ command }) => command);
+  const workers = createWorkerPool(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), 4);
+  const runner = createRemoteRunner(workers, ({ command }) => command);
   const answer = await runner.run({ ...target, command: ['true'] });
   expect(answer).toMatchObject({ exitCode: 255, stderr: 'Permission denied\n', failure: null });
 });
@@ -126,7 +126,7 @@ it('what is no longer wanted when a session becomes free does not start', async 
   const abort = new AbortController();
   const worker = { run: () => Promise.reject(new Error('started')), interrupt() {}, close() {}, kill() {} };
   const free: unknown[] = [];
-  const workers: Workers = {
+  const workers: RemoteWorkerPool = {
     async take() {
       abort.abort();
       return worker;
@@ -134,7 +134,7 @@ it('what is no longer wanted when a session becomes free does not start', async 
     giveBack: (one) => void free.push(one),
     close() {},
   };
-  const runner = createRunnerThere(workers, ({ command }) => command);
+  const runner = createRemoteRunner(workers, ({ command }) => command);
   const end = await runner.follow({ ...target, command: ['logs'], signal: abort.signal, onBytes() {} });
   expect(end.failure?.kind).toBe('cancelled');
   expect(free).toEqual([worker]);

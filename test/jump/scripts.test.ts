@@ -1,29 +1,29 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import {
-  behindMark,
-  createMarkFilter,
-  fileLines,
-  keeperLine,
-  noSpaceCode,
-  scriptLine,
+  buildKeeperCommand,
+  buildScriptCommand,
+  createMarkerFilter,
+  encodeFileLines,
+  getOutputAfterMarker,
+  noSpaceExitCode,
 } from '../../source/jump/scripts.ts';
 
 describe('words of a shell on the jump host', () => {
   it('name a script of ours by a word, not by all of it', () => {
-    const line = scriptLine('"$1"; exit 3', ['/no/such/talosctl']);
+    const line = buildScriptCommand('"$1"; exit 3', ['/no/such/talosctl']);
     const { status, stderr } = spawnSync('sh', ['-c', line], { encoding: 'utf8' });
     expect(status).toBe(3);
-    expect(behindMark(stderr)).toMatch(/^sh: .{0,30}\/no\/such\/talosctl: .*\n$/);
+    expect(getOutputAfterMarker(stderr)).toMatch(/^sh: .{0,30}\/no\/such\/talosctl: .*\n$/);
   });
 
   it('are all there is to say where nothing of ours has run', () => {
-    expect(behindMark('Permission denied (publickey).')).toBe('Permission denied (publickey).');
-    expect(createMarkFilter()(Buffer.from('This account is not available.\n'))).toHaveLength(0);
+    expect(getOutputAfterMarker('Permission denied (publickey).')).toBe('Permission denied (publickey).');
+    expect(createMarkerFilter()(Buffer.from('This account is not available.\n'))).toHaveLength(0);
   });
 });
 
 it('the keeper tells by its exit code that it cannot write the talosconfig', () => {
-  const input = `talosconfig\n${fileLines('context: a\n')}`;
-  expect(spawnSync('sh', ['-c', keeperLine('/dev/null/folder')], { input }).status).toBe(noSpaceCode);
+  const input = `talosconfig\n${encodeFileLines('context: a\n')}`;
+  expect(spawnSync('sh', ['-c', buildKeeperCommand('/dev/null/folder')], { input }).status).toBe(noSpaceExitCode);
 });

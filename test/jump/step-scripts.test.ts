@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createFrameReader, type StepReply } from '../../source/jump/step-scripts.ts';
+import { createFrameReader, type StepFrame } from '../../source/jump/step-scripts.ts';
 
 /** All that was told, pieces of one stream put together. */
 function read(pieces: readonly Buffer[]) {
   const text = { out: '', err: '' };
-  const ends: StepReply[] = [];
+  const ends: StepFrame[] = [];
   const take = createFrameReader((reported) => {
     if (reported.kind === 'out' || reported.kind === 'err') text[reported.kind] += reported.bytes.toString('latin1');
     else ends.push(reported);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { SshLink } from '../../source/jump/link.ts';
-import { heldByLink } from '../../source/jump/through-the-link.ts';
-import type { Runner, StreamEnd } from '../../source/talosctl/runner.ts';
+import { withReconnectRetry } from '../../source/jump/through-the-link.ts';
+import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 const link = {
   sshTarget: { host: { destination: 'kim@bastion', port: null }, controlPath: '/s' },
@@ -9,7 +9,7 @@ const link = {
   whenUp: async () => 'up',
 } as unknown as SshLink;
 
-const refused: StreamEnd = {
+const refused: StreamResult = {
   stderr: 'kim@bastion: Permission denied (publickey).',
   exitCode: 255,
   durationMs: 1,
@@ -17,9 +17,9 @@ const refused: StreamEnd = {
 };
 
 /** Notes what is followed; it goes on until the signal. */
-function openRunner(end: StreamEnd | null) {
+function openRunner(end: StreamResult | null) {
   const followed: string[] = [];
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nobody asks')),
     follow({ command, signal }) {
       followed.push(command.join(' '));
@@ -34,7 +34,7 @@ function openRunner(end: StreamEnd | null) {
 it('more streams than one connection takes have others; a login that is refused is tried once', async () => {
   const shared = openRunner(null);
   const apart = openRunner(refused);
-  const { follow } = heldByLink(shared.runner, link, apart.runner);
+  const { follow } = withReconnectRetry(shared.runner, link, apart.runner);
   const first = new AbortController();
   const start = (name: string, { signal } = new AbortController()) =>
     follow({ command: ['logs', name, '-f'], endpoint: 'a', nodes: ['a'], signal, onBytes() {} });
@@ -50,7 +50,7 @@ it('more streams than one connection takes have others; a login that is refused 
 
 it('a read that ssh lost is only repeated once the link has been checked', async () => {
   const steps: string[] = [];
-  const run: Runner['run'] = async () => {
+  const run: TalosctlRunner['run'] = async () => {
     steps.push('run');
     return { ...refused, stdout: '', exitCode: steps.includes('checked') ? 0 : 255 };
   };
@@ -58,7 +58,7 @@ it('a read that ssh lost is only repeated once the link has been checked', async
     await new Promise(setImmediate);
     steps.push('checked');
   };
-  const held = heldByLink({ ...openRunner(null).runner, run }, { ...link, check }, null);
+  const held = withReconnectRetry({ ...openRunner(null).runner, run }, { ...link, check }, null);
   const answer = await held.run({ command: ['version'], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
   expect([answer.exitCode, steps]).toEqual([0, ['run', 'checked', 'run']]);
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readMarked } from '../../source/jump/workers.ts';
+import { createMarkedOutputReader } from '../../source/jump/workers.ts';
 
 it('what a program prints between its marks is the same wherever it is cut, and never kept back', () => {
   const output = Buffer.from('a\x1e\x1eab\x1eabd é\n\x1e');
@@ -9,7 +9,7 @@ it('what a program prints between its marks is the same wherever it is cut, and 
     fc.property(fc.array(fc.nat(source.length), { maxLength: 12 }), (cuts) => {
       const heard: Buffer[] = [];
       const ends: number[] = [];
-      const take = readMarked('abc', {
+      const take = createMarkedOutputReader('abc', {
         onBytes: (piece) => heard.push(Buffer.from(piece)),
         onEnd: (exitCode) => ends.push(exitCode),
       });
@@ -20,7 +20,7 @@ it('what a program prints between its marks is the same wherever it is cut, and 
     }),
   );
   const lines: string[] = [];
-  const take = readMarked('abc', { onBytes: (piece) => lines.push(piece.toString()), onEnd() {} });
+  const take = createMarkedOutputReader('abc', { onBytes: (piece) => lines.push(piece.toString()), onEnd() {} });
   take(Buffer.from('\x1eabc one line\n'));
   expect(lines).toEqual(['one line\n']);
 });

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
-import { connectionFailure } from '../../source/kubernetes/failures.ts';
+import { toConnectionError } from '../../source/kubernetes/failures.ts';
 import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
 import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 import { failureOf, json, nodesAre, read, status } from './lab.ts';
@@ -174,8 +174,8 @@ describe('the code of an error', () => {
     ['', 'unavailable', 'unavailable'],
   ])('%s is %s, and with an expired client certificate %s', (code, kind, kindWhenLate) => {
     const error = Object.assign(new Error('connect'), { code });
-    expect(connectionFailure(connection, error).kind).toBe(kind);
-    expect(connectionFailure(late, error).kind).toBe(kindWhenLate);
+    expect(toConnectionError(connection, error).kind).toBe(kind);
+    expect(toConnectionError(late, error).kind).toBe(kindWhenLate);
   });
 });
 

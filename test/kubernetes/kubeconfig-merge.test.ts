@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { parse, parseDocument } from 'yaml';
 import { planKubeconfig } from '../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { Wishes } from '../../source/domain/kubeconfig/types.ts';
-import { openOffer } from '../../source/kubernetes/kubeconfig-merge.ts';
+import { parseClusterKubeconfig } from '../../source/kubernetes/kubeconfig-merge.ts';
 import { kubeconfigOf } from '../helpers/api-server.ts';
 import { failureOf } from './lab.ts';
 
 const server = 'https://192.168.1.101:6443';
 const secret = 'bm90LWEtc2VjcmV0';
-const offer = openOffer(kubeconfigOf({ server, client: null, authority: null, token: secret }));
+const offer = parseClusterKubeconfig(kubeconfigOf({ server, client: null, authority: null, token: secret }));
 const wishes: Wishes = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
 
 /** The file as it would be written. @throws AppError where it is not */
@@ -57,11 +57,11 @@ users:
 describe('a new file', () => {
   it('is what Talos writes, and can be read again', () => {
     expect(parse(merged(null))).toEqual(parse(kubeconfigOf({ server, client: null, authority: null, token: secret })));
-    expect(openOffer(merged(null)).offered).toEqual(offer.offered);
+    expect(parseClusterKubeconfig(merged(null)).offered).toEqual(offer.offered);
   });
 
   it('may have another context', () => {
-    expect(openOffer(merged(null, { contextName: 'lab' })).offered.context).toBe('lab');
+    expect(parseClusterKubeconfig(merged(null, { contextName: 'lab' })).offered.context).toBe('lab');
   });
 });
 

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { AppError } from '../../source/text/errors.ts';
 import type { Answer } from '../helpers/api-server.ts';
 import { budgets, nodes, pods } from './objects.ts';
@@ -34,7 +34,7 @@ export function nodesAre(answer: Answer): Answer {
 const never = new AbortController().signal;
 
 export function read(kubeconfig: string, signal: AbortSignal = never, timeoutMs = 15_000) {
-  return readKubernetes(kubeconfig, { signal, timeoutMs });
+  return readKubernetesReport(kubeconfig, { signal, timeoutMs });
 }
 
 /** The failure that has to come. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { podsCheck } from '../../source/domain/doctor/kubernetes.ts';
-import { listWarnings } from '../../source/kubernetes/list-warnings.ts';
+import { listPodWarnings } from '../../source/kubernetes/list-warnings.ts';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 
 const now = Date.parse('2026-12-21T12:00:00Z');
@@ -39,7 +39,7 @@ it('knows pods that have waited for their image for longer than Kubernetes keeps
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 10_000 };
-  const value = await listWarnings(kubeconfig, limits);
+  const value = await listPodWarnings(kubeconfig, limits);
   expect(podsCheck({ status: 'ok', value, at: now }, now).findings).toMatchObject([
     {
       text: 'Pod Security refuses pods in the namespace storage',

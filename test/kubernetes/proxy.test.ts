@@ -1,8 +1,8 @@
 import { connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { proxyFromEnvironment } from '../../source/kubernetes/proxy.ts';
-import { readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
+import { getProxyFromEnvironment } from '../../source/kubernetes/proxy.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { checkReadyz } from '../../source/kubernetes/readyz.ts';
 import { kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
@@ -37,7 +37,7 @@ describe('which proxy the environment names', () => {
     ['https://[::1]:6443', '', false],
     ['https://localhost:6443', '', false],
   ])('%s with NO_PROXY=%s: %s', (server, NO_PROXY, isProxied) => {
-    const proxy = proxyFromEnvironment(new URL(server), { HTTPS_PROXY: 'http://proxy:3128', NO_PROXY });
+    const proxy = getProxyFromEnvironment(new URL(server), { HTTPS_PROXY: 'http://proxy:3128', NO_PROXY });
     expect(proxy !== null).toBe(isProxied);
   });
 
@@ -50,11 +50,11 @@ describe('which proxy the environment names', () => {
     [{ https_proxy: 'lower', no_proxy: '10.5.0.2' }, undefined],
     [{ HTTP_PROXY: 'proxy:3128' }, undefined],
   ])('%j: %s', (environment, expected) => {
-    expect(proxyFromEnvironment(server, environment)?.href).toBe(expected);
+    expect(getProxyFromEnvironment(server, environment)?.href).toBe(expected);
   });
 
   it('one that is not valid is an error that does not quote it', () => {
-    expect(() => proxyFromEnvironment(server, { HTTPS_PROXY: 'ftp://me:secret@proxy' })).toThrow(
+    expect(() => getProxyFromEnvironment(server, { HTTPS_PROXY: 'ftp://me:secret@proxy' })).toThrow(
       /^HTTPS_PROXY is not a valid proxy URL$/,
     );
   });
@@ -151,7 +151,7 @@ it('no proxy is used with a jump host, or without TLS', async () => {
   const plain = await openApiServer(healthy, { certificate: null });
   const parts = { proxy: `http://${proxy.host}`, token: 'practice' };
   const dial = () => connect(secure.port, '127.0.0.1');
-  await readKubernetes(kubeconfigOf({ ...parts, server: `https://127.0.0.1:${secure.port}` }), {
+  await readKubernetesReport(kubeconfigOf({ ...parts, server: `https://127.0.0.1:${secure.port}` }), {
     ...limits,
     dial,
   });

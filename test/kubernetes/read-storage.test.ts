@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { storageProblem } from '../../source/domain/storage/obstacles.ts';
-import { readStorage } from '../../source/kubernetes/read-kubernetes.ts';
+import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 import {
@@ -24,7 +24,8 @@ async function open(answer: Answer) {
     client: null,
     token: 'secret-token',
   });
-  const storage = (signal = new AbortController().signal) => readStorage(kubeconfig, { signal, timeoutMs: 15_000 });
+  const storage = (signal = new AbortController().signal) =>
+    readStorageSystems(kubeconfig, { signal, timeoutMs: 15_000 });
   return { kubeconfig, requests, storage };
 }
 

@@ -1,13 +1,13 @@
 import { connect, createServer } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Limits } from '../../source/kubernetes/api.ts';
+import type { ApiRequestOptions } from '../../source/kubernetes/api.ts';
 import { checkReadyz } from '../../source/kubernetes/readyz.ts';
 import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 
 /** Its cluster endpoint is never asked. */
 const kubeconfig = kubeconfigOf({ server: 'https://127.0.0.1:1', authority: 'kubernetes' });
-const limits: Limits = { signal: new AbortController().signal, timeoutMs: 30_000 };
+const limits: ApiRequestOptions = { signal: new AbortController().signal, timeoutMs: 30_000 };
 const ok: Answer = (_, response) => response.end('ok');
 const at = (port: number) => ({ host: '127.0.0.1', port });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readApisInUse } from '../../source/kubernetes/removed-apis.ts';
+import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 import { failureOf, json, status } from './lab.ts';
 
@@ -18,7 +18,7 @@ async function inUse(answer: Answer) {
   const { port } = await openApiServer(answer);
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
-  return readApisInUse(kubeconfig, ['1.36', '1.37'], [workloads, groups], limits);
+  return readRemovedApiUsage(kubeconfig, ['1.36', '1.37'], [workloads, groups], limits);
 }
 
 it('removed APIs that are asked for are named, and objects that would be lost are counted', async () => {

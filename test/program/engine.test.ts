@@ -53,7 +53,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
     stateFolder: mkdtempSync(path.join(tmpdir(), 'talos-tui-test-')),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},
-    keepUp: false,
+    keepUpdated: false,
     showsHealth,
   });
   let tookMs = 0;

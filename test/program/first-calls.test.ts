@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { firstCalls, startCalls } from '../../source/program/first-calls.ts';
-import type { Call, CallResult } from '../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { callText } from '../helpers/fake-runner.ts';
 import { addresses, type FeedLab, startLab } from '../helpers/feed-lab.ts';
 
@@ -29,11 +29,11 @@ it.each([[addresses], [[addresses[1]]]])('are those that an engine makes first (
   expect(made.sort()).toEqual(first.sort());
 });
 
-const call: Call = { command: ['service'], nodes: ['a', 'b'], endpoint: 'a', timeoutMs: 1000 };
+const call: RunnerCall = { command: ['service'], nodes: ['a', 'b'], endpoint: 'a', timeoutMs: 1000 };
 const answer: CallResult = { stdout: 'text', stderr: '', exitCode: 0, durationMs: 1, failure: null };
 
 function startOne() {
-  const run = vi.fn((_: Call) => Promise.resolve(answer));
+  const run = vi.fn((_: RunnerCall) => Promise.resolve(answer));
   return { run, ...startCalls({ run, follow: vi.fn(), stop: vi.fn() }, [call]) };
 }
 

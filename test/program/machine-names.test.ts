@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { type NameSources, withAddresses } from '../../source/program/machine-names.ts';
 import type { Transport } from '../../source/program/way.ts';
-import type { Call, Runner } from '../../source/talosctl/runner.ts';
+import type { RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer, callText } from '../helpers/fake-runner.ts';
 
 const inDns: Readonly<Record<string, string>> = { 'door.example': '192.0.2.9' };
@@ -43,12 +43,12 @@ const members = [
 
 function cluster(
   nodes: readonly string[],
-  tell: (call: Call) => string | null,
+  tell: (call: RunnerCall) => string | null,
   changes: Partial<NameSources> = {},
   endpoints: readonly string[] = ['192.0.2.1', '192.0.2.2'],
 ) {
   const calls: string[] = [];
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     async run(call) {
       calls.push(callText(call));
       const stdout = tell(call);
@@ -73,7 +73,7 @@ function cluster(
   return { calls, addressed: () => withAddresses({ settings, remembered: {}, ...changes, transport }) };
 }
 
-const listing = ({ command }: Call): string => (command.includes('members') ? members : '');
+const listing = ({ command }: RunnerCall): string => (command.includes('members') ? members : '');
 
 it('asks nobody about addresses', async () => {
   const { calls, addressed } = cluster(['192.0.2.1', '[fd00::1]:50000'], listing);

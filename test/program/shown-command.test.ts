@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { userPlaces } from '../../source/config/paths.ts';
-import type { Flags } from '../../source/config/settings.ts';
+import { getHostEnvironment } from '../../source/config/paths.ts';
+import type { SettingsFlags } from '../../source/config/settings.ts';
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/command-line.ts';
 import { nameInCommands, shownCommand } from '../../source/program/shown-command.ts';
-import type { Identity } from '../../source/talosctl/commands.ts';
+import type { TalosctlIdentity } from '../../source/talosctl/commands.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'shown-'));
 const usual = path.join(home, '.talos', 'config');
@@ -16,13 +16,13 @@ const odd = path.join(home, "kim's talosconfig");
 afterEach(() => nameInCommands(null));
 afterAll(() => rmSync(home, { recursive: true }));
 
-interface Given extends Partial<Identity> {
-  readonly flags?: Flags;
+interface Given extends Partial<TalosctlIdentity> {
+  readonly flags?: SettingsFlags;
   readonly contextNames?: readonly string[];
   readonly talosctlPath?: string;
 }
 
-function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', ...given }: Given): Identity {
+function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', ...given }: Given): TalosctlIdentity {
   const identity = { talosconfig: usual, context: 'lab', ...given };
   const endpoints = ['10.0.0.1'];
   const talosconfig = {
@@ -38,7 +38,7 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
   nameInCommands({
     identity,
     flags,
-    places: { ...userPlaces(), homeDirectory: home, environment: {} },
+    places: { ...getHostEnvironment(), homeDirectory: home, environment: {} },
     settings: {
       talosconfig,
       talosctlPath,

@@ -1,10 +1,10 @@
 import { request } from 'node:https';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withApi } from '../../source/kubernetes/api.ts';
+import { withKubernetesClient } from '../../source/kubernetes/api.ts';
 import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/change-nodes.ts';
-import { listWarnings } from '../../source/kubernetes/list-warnings.ts';
-import { listMachines, podsList, readList } from '../../source/kubernetes/read-kubernetes.ts';
-import { readApisInUse } from '../../source/kubernetes/removed-apis.ts';
+import { listPodWarnings } from '../../source/kubernetes/list-warnings.ts';
+import { listKubernetesMachines, podsListRequest, readResourceList } from '../../source/kubernetes/read-kubernetes.ts';
+import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 import { failureOf } from '../kubernetes/lab.ts';
 import { createAuthority } from './helpers/certificates.ts';
@@ -31,7 +31,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       const labels = { 'node-role.kubernetes.io/control-plane': '' };
       await addNode(cluster, 'plane', { labels, address: '2001:db8::1' });
       await addNode(cluster, 'worker', { isReady: false });
-      expect(await listMachines(cluster.kubeconfig, unhurried)).toEqual(
+      expect(await listKubernetesMachines(cluster.kubeconfig, unhurried)).toEqual(
         expect.arrayContaining([
           { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'] },
           { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'] },
@@ -61,7 +61,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
 
   describe('a list that is longer than a page', () => {
     const names = Array.from({ length: 260 }, (_, index) => `pod-${String(index).padStart(3, '0')}`);
-    const list = { ...podsList, path: podsPath('many') };
+    const list = { ...podsListRequest, path: podsPath('many') };
     const create = (name: string) => cluster.must('POST', list.path, { metadata: { name }, spec: podSpec('full') });
 
     beforeAll(async () => {
@@ -71,7 +71,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
 
     /** The names that the client reads, and which of its requests were answered with a page. */
     function readPods(afterFirstPage: () => Promise<void>) {
-      return withApi(cluster.kubeconfig, unhurried, async (api) => {
+      return withKubernetesClient(cluster.kubeconfig, unhurried, async (api) => {
         const pages: boolean[] = [];
         async function get(path: string, resource: string): Promise<unknown> {
           if (pages.length === 1) await afterFirstPage();
@@ -79,7 +79,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
           pages.push(page !== null);
           return page;
         }
-        const pods = await readList({ ...api, get }, list);
+        const pods = await readResourceList({ ...api, get }, list);
         return { pages, names: pods.map(({ name }) => name) };
       });
     }
@@ -103,7 +103,9 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     const release = await occupySeat(access);
     await addNode(cluster, 'patient');
     const rejected = async () => {
-      const metrics = await withApi(cluster.kubeconfig, unhurried, (api) => api.text('/metrics', 'metrics'));
+      const metrics = await withKubernetesClient(cluster.kubeconfig, unhurried, (api) =>
+        api.text('/metrics', 'metrics'),
+      );
       return Number(/^apiserver_flowcontrol_rejected_requests_total\{.*one-seat.*\} (\d+)/m.exec(metrics ?? '')?.[1]);
     };
     const before = await rejected();
@@ -128,7 +130,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     await cluster.must('PATCH', `${podsPath('default')}/waits/status`, {
       status: { containerStatuses: [{ name: 'main', state }] },
     });
-    const found = await listWarnings(cluster.kubeconfig, unhurried);
+    const found = await listPodWarnings(cluster.kubeconfig, unhurried);
     // A new API server warns about its own service if its repair loop sees that before the address is allocated.
     expect(found.filter(({ object }) => object !== 'Service/kubernetes')).toMatchObject([
       { object: 'ReplicaSet/web', reason: 'FailedCreate' },
@@ -139,7 +141,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
   it('objects are counted beyond the first, and an API that it lacks has none', async () => {
     const schemas = 'flowcontrol.apiserver.k8s.io/v1/flowschemas';
     const { items } = await cluster.must<{ items: unknown[] }>('GET', `/apis/${schemas}`);
-    const { lost } = await readApisInUse(
+    const { lost } = await readRemovedApiUsage(
       cluster.kubeconfig,
       ['1.34', '1.35'],
       [schemas, 'no.such.io/v1/things'],

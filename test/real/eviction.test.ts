@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { emptyNode } from '../../source/state/actions/node-objects.ts';
 import { actionLimits } from '../../source/state/actions/options.ts';
 import { createClusterStore } from '../../source/state/store.ts';
@@ -169,7 +169,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     for (let index = 0; index < others; index += 1) await addWeb(place, `other-${index}`, { node: 'spare' });
     for (const [index, spec] of budgets.entries())
       await addBudget(cluster, { namespace: place, name: `budget-${index}`, healthy }, spec);
-    const { blocked } = await readKubernetes(cluster.kubeconfig, unhurried);
+    const { blocked } = await readKubernetesReport(cluster.kubeconfig, unhurried);
     const [left] = await evictPods(cluster.kubeconfig, place, unhurried, () => {});
     const [after] = await podsOn(cluster, place);
     expect({

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, deleteNode, evictPods, listNodes } from '../../source/kubernetes/change-nodes.ts';
 import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
-import { readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
-import { openRequests } from '../../source/kubernetes/requests.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
+import { createRequester } from '../../source/kubernetes/requests.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { createPractice, parseFault } from '../../source/simulator/practice.ts';
 import { addNode, addPod } from './helpers/kubelet.ts';
@@ -13,7 +13,7 @@ import { addBudget, unhurried } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
 
 async function ask(kubeconfig: string, method: string, path: string, value?: object) {
-  const { request, close } = openRequests(readKubeconfig(kubeconfig), unhurried);
+  const { request, close } = createRequester(readKubeconfig(kubeconfig), unhurried);
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
   const { status, text } = await request(method, path, value && { type, value }).finally(close);
   return { status, body: JSON.parse(text) };
@@ -39,7 +39,7 @@ const byJson = <T>(list: readonly T[]): readonly T[] =>
 
 /** What our client makes of a drain and of deleting a Node, step by step. */
 async function session(kubeconfig: string) {
-  const report = await readKubernetes(kubeconfig, unhurried);
+  const report = await readKubernetesReport(kubeconfig, unhurried);
   await cordonNode(kubeconfig, 'intel', true, unhurried);
   const cordoned = await listNodes(kubeconfig, unhurried);
   const left = await evictPods(kubeconfig, 'intel', unhurried, () => {});

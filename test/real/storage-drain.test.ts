@@ -2,10 +2,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { withDrainFirst } from '../../source/domain/run/drain-first.ts';
 import { advance, begin } from '../../source/domain/run/machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
-import { listDetaching } from '../../source/kubernetes/attached-volumes.ts';
+import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { listWorkloads } from '../../source/kubernetes/node-workloads.ts';
-import { readKubernetes, readStorage } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport, readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { drain } from '../../source/state/run/hands/drain.ts';
 import type { HandlerOptions } from '../../source/state/run/hands.ts';
@@ -36,7 +36,7 @@ const isCordoned = async () =>
 /** Checks and confirms an upgrade of the node, and starts the drain of the run. A kubelet stops the evicted pods. */
 async function startDrain(command = byTalosctl) {
   const { kubeconfig } = cluster;
-  const report = await readKubernetes(kubeconfig, unhurried);
+  const report = await readKubernetesReport(kubeconfig, unhurried);
   const node = runNode(name, homelabNode(name).address);
   const { address } = node;
   const found = foundAt(address);
@@ -57,7 +57,13 @@ async function startDrain(command = byTalosctl) {
     readKubeconfig: async () => ({ value: kubeconfig }),
   };
   const parts: Partial<HandlerOptions> = {
-    ...{ surveyStore, evictPods, listDetaching, readStorage, setCordon: cordonNode },
+    ...{
+      surveyStore,
+      evictPods,
+      listDetaching: listDetachingVolumes,
+      readStorage: readStorageSystems,
+      setCordon: cordonNode,
+    },
     survey: survey as unknown as HandlerOptions['survey'],
     cluster: createClusterStore(clusterOf(homelabNodes)),
     note: ({ what, outcome }) => audit.push(`${what[0]} ${what[1]}: ${outcome}`),
@@ -77,7 +83,7 @@ async function startDrain(command = byTalosctl) {
   return {
     ...{ does: asked.does, warnings, audit },
     ended: drain(parts as HandlerOptions, state, node, progress, stop.signal),
-    says: (words: string) => expect.poll(() => said.at(-1)).toContain(words),
+    wording: (words: string) => expect.poll(() => said.at(-1)).toContain(words),
     skipMinutes(minutes: number) {
       skipped += minutes * 60_000;
     },
@@ -119,8 +125,8 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     const pod = { namespace: 'media', node: name };
     await addPod(cluster, { ...pod, name: 'gallery', claim: 'photos', metadata: ownedBy('StatefulSet') });
     await addPod(cluster, { ...pod, name: 'agent', claim: 'logs', metadata: ownedBy('DaemonSet') });
-    const { says, ended, warnings, audit } = await startDrain();
-    await says('waiting for volumes to detach: media/photos');
+    const { wording, ended, warnings, audit } = await startDrain();
+    await wording('waiting for volumes to detach: media/photos');
     expect(await podNames()).toEqual(['agent']);
     await detachVolume(cluster, 'photos');
     expect([await ended, warnings, await isCordoned()]).toEqual([null, [], true]);
@@ -134,8 +140,8 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
 
   it('continues after two minutes if a volume never detaches, and says so', async () => {
     await attachVolume(cluster, 'media', 'stuck', name);
-    const { says, skipMinutes, ended, warnings, audit } = await startDrain();
-    await says('media/stuck');
+    const { wording, skipMinutes, ended, warnings, audit } = await startDrain();
+    await wording('media/stuck');
     skipMinutes(2);
     const warning = 'gave up waiting for volumes to detach after 2 min: media/stuck';
     expect([await ended, warnings, audit.at(-1)]).toEqual([null, [warning], `drain intel: continued: ${warning}`]);
@@ -176,12 +182,12 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
       'longhorn.io/node': name,
     });
 
-    const { does, says, ended, warnings } = await startDrain();
+    const { does, wording, ended, warnings } = await startDrain();
     expect(does.at(-1)).toContain(`longhorn-system/${manager}`);
-    await says('waiting for backups to finish: media/photos');
+    await wording('waiting for backups to finish: media/photos');
     expect(await isCordoned()).toBe(false);
     await cluster.must('DELETE', `${longhorn}/backups/nightly`);
-    await says(`waiting for Longhorn to allow the eviction of longhorn-system/${manager}`);
+    await wording(`waiting for Longhorn to allow the eviction of longhorn-system/${manager}`);
     expect([await isCordoned(), await podNames()]).toEqual([true, [manager]]);
     await cluster.must('DELETE', `${budgetsPath('longhorn-system')}/${manager}`);
     expect([await ended, warnings, await podNames()]).toEqual([null, [], []]);
@@ -209,8 +215,8 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     });
     await addGuardedPod('db', 'pg-1', as('primary'), 'pg-primary');
 
-    const { says, ended } = await startDrain();
-    await says('waiting for CloudNativePG to allow the eviction of db/pg-1');
+    const { wording, ended } = await startDrain();
+    await wording('waiting for CloudNativePG to allow the eviction of db/pg-1');
     await cluster.must('PATCH', `${podsPath('db')}/pg-2`, { metadata: { labels: as('primary') } });
     await cluster.must('PATCH', `${podsPath('db')}/pg-1`, { metadata: { labels: as('replica') } });
     expect([await ended, await podNames()]).toEqual([null, []]);
@@ -221,8 +227,8 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
 
   it('fails if a budget holds, as the drain of talosctl would', async () => {
     await addGuardedPod('shop', 'web', { app: 'web' });
-    const { says, skipMinutes, ended } = await startDrain();
-    await says('shop/web cannot be evicted');
+    const { wording, skipMinutes, ended } = await startDrain();
+    await wording('shop/web cannot be evicted');
     skipMinutes(5);
     expect(await ended).toMatch(/not drained after 5 min: .*The disruption budget web needs 1 healthy pods/);
     expect(await podNames()).toEqual(['web']);
@@ -231,8 +237,8 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
   it('fails at a budget too, but keeps pods without a controller, if Talos drains the node', async () => {
     await addGuardedPod('shop', 'cart', { app: 'cart' });
     await addPod(cluster, { namespace: 'shop', name: 'debug', node: name });
-    const { says, skipMinutes, ended } = await startDrain(byTalos);
-    await says('shop/cart cannot be evicted');
+    const { wording, skipMinutes, ended } = await startDrain(byTalos);
+    await wording('shop/cart cannot be evicted');
     skipMinutes(5);
     expect(await ended).toMatch(/not drained after 5 min: 1 pod left: shop\/cart/);
     expect(await podNames()).toEqual(['cart', 'debug']);

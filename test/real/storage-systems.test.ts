@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readStorage } from '../../source/kubernetes/read-kubernetes.ts';
+import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { cephCluster, postgresCluster } from '../helpers/storage-objects.ts';
 import { addNode, addPod } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -24,7 +24,7 @@ describe.skipIf(lacksKubernetes)('storage systems on a real API server', () => {
   it('are found once they have objects, and their pods are selected', async () => {
     const real = await startKubernetes();
     onTestFinished(real.stop);
-    const read = () => readStorage(real.kubeconfig, unhurried);
+    const read = () => readStorageSystems(real.kubeconfig, unhurried);
     expect(await read()).toEqual([]);
     await define(real, 'ceph.rook.io', 'CephCluster');
     await define(real, 'postgresql.cnpg.io', 'Cluster');

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { endStep } from '../../source/run-step/end-step.ts';
+import { terminateStep } from '../../source/run-step/end-step.ts';
 import { getProcessIdentity } from '../../source/run-step/process-identity.ts';
 import { startStep } from '../../source/run-step/start-step.ts';
-import { settleStep, stepFiles } from '../../source/run-step/step-state.ts';
+import { getStepFiles, withdrawPendingStep } from '../../source/run-step/step-state.ts';
 import { openStepLab, type StepLab } from '../helpers/step-lab.ts';
 
 let lab: StepLab;
@@ -25,12 +25,12 @@ const unknown = { kind: 'ended', end: { kind: 'unknown' } };
 describe('ending a step', () => {
   it('ends talosctl, and the supervisor says how', async () => {
     await begin();
-    expect(await endStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 143 } });
+    expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 143 } });
   });
 
   it('kills a talosctl that does not obey', async () => {
     await begin({ STUBBORN: 'yes' });
-    expect(await endStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 137 } });
+    expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 137 } });
   });
 
   it('never kills what stands in for a talosctl on a jump host: that one would go on unseen', async () => {
@@ -38,7 +38,7 @@ describe('ending a step', () => {
     await startStep(lab.folder, { ...lab.command, isElsewhere: true });
     await lab.untilWaiting();
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-    const ended = endStep(lab.folder);
+    const ended = terminateStep(lab.folder);
     await vi.advanceTimersByTimeAsync(60_000);
     vi.useRealTimers();
     expect(await ended).toMatchObject({ kind: 'running' });
@@ -47,14 +47,14 @@ describe('ending a step', () => {
   it('reaches a talosctl whose supervisor is gone', async () => {
     await begin();
     process.kill(lab.identity('supervisor').pid, 'SIGKILL');
-    expect(await endStep(lab.folder)).toEqual(unknown);
+    expect(await terminateStep(lab.folder)).toEqual(unknown);
   });
 
   it('is nothing once it has ended', async () => {
     await begin();
     lab.letGo();
     const state = await lab.untilState('ended');
-    expect(await endStep(lab.folder)).toEqual(state);
+    expect(await terminateStep(lab.folder)).toEqual(state);
   });
 });
 
@@ -65,17 +65,17 @@ describe('a pid that somebody else has now', () => {
     // This very process: a signal to it would end the test.
     const reused = { ...lab.identity('child'), pid: process.pid };
     for (const file of ['child', 'supervisor'] as const) {
-      writeFileSync(stepFiles(lab.folder)[file], JSON.stringify(reused));
+      writeFileSync(getStepFiles(lab.folder)[file], JSON.stringify(reused));
     }
-    expect(settleStep(lab.folder)).toEqual(unknown);
-    expect(await endStep(lab.folder)).toEqual(unknown);
+    expect(withdrawPendingStep(lab.folder)).toEqual(unknown);
+    expect(await terminateStep(lab.folder)).toEqual(unknown);
   });
 
   it('on another machine cannot be looked at, and gets no signal either', async () => {
     await begin();
     await killSupervisorAndTalosctl();
     const own = getProcessIdentity(process.pid);
-    writeFileSync(stepFiles(lab.folder).child, JSON.stringify({ ...own, host: 'elsewhere' }));
-    expect((await endStep(lab.folder)).kind).toBe('running');
+    writeFileSync(getStepFiles(lab.folder).child, JSON.stringify({ ...own, host: 'elsewhere' }));
+    expect((await terminateStep(lab.folder)).kind).toBe('running');
   });
 });

@@ -6,9 +6,9 @@ import { describe, expect, it } from 'vitest';
 import {
   getProcessIdentity,
   getProcessStatus,
-  readPs,
+  parseProcessIdentity,
+  parsePsStartTime,
   readStartTimeFromPs,
-  toIdentity,
 } from '../../source/run-step/process-identity.ts';
 
 describe('a process', () => {
@@ -43,20 +43,20 @@ describe('a process', () => {
 
   it('is read from ps where there is no /proc, in words that no language or time zone changes', () => {
     expect(readStartTimeFromPs(process.pid)).toMatch(/^\w{3} \w{3} \d+ \d\d:\d\d:\d\d \d{4}$/);
-    expect(readPs('Ss   Mon Nov 23 23:20:01 2026\n')).toBe('Mon Nov 23 23:20:01 2026');
+    expect(parsePsStartTime('Ss   Mon Nov 23 23:20:01 2026\n')).toBe('Mon Nov 23 23:20:01 2026');
   });
 
   it('that has ended and was not asked for yet, is gone', () => {
-    expect(readPs('Z+   Mon Nov 23 23:20:01 2026\n')).toBe('gone');
-    expect(readPs('')).toBe('gone');
+    expect(parsePsStartTime('Z+   Mon Nov 23 23:20:01 2026\n')).toBe('gone');
+    expect(parsePsStartTime('')).toBe('gone');
   });
 
   it('is only believed from a file that has all of it', () => {
     const whole = { pid: 4711, startedAt: 'x', host: 'y' };
-    expect(toIdentity({ ...whole, more: 1 })).toEqual(whole);
+    expect(parseProcessIdentity({ ...whole, more: 1 })).toEqual(whole);
     // 0, 1 and -1 would be signals to everybody.
-    for (const pid of [0, 1, -1, 1.5, '4711', null]) expect(toIdentity({ ...whole, pid })).toBeNull();
-    expect(toIdentity({ pid: 4711, host: 'y' })).toBeNull();
-    expect(toIdentity(null)).toBeNull();
+    for (const pid of [0, 1, -1, 1.5, '4711', null]) expect(parseProcessIdentity({ ...whole, pid })).toBeNull();
+    expect(parseProcessIdentity({ pid: 4711, host: 'y' })).toBeNull();
+    expect(parseProcessIdentity(null)).toBeNull();
   });
 });

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type GateEnd, runGate } from '../../source/run-step/run-gate.ts';
+import { type GateResult, runGateCommand } from '../../source/run-step/run-gate.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -13,9 +13,9 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const never = new AbortController().signal;
 
 /** Runs a script as the gate command: `sh` is the program here, no shell reads the command. */
-function gate(script: string, signal = never, timeoutMs = 60_000): Promise<GateEnd> {
+function gate(script: string, signal = never, timeoutMs = 60_000): Promise<GateResult> {
   const environment = { TALOS_TUI_NEXT_NAME: 'intel', FOLDER: folder };
-  return runGate(['/bin/sh', '-c', script], { environment, signal, timeoutMs });
+  return runGateCommand(['/bin/sh', '-c', script], { environment, signal, timeoutMs });
 }
 
 const fileOf = (name: string): string => path.join(folder, name);
@@ -48,7 +48,7 @@ it('gets its environment, and nothing to read', async () => {
 
 it('takes its arguments as they are', async () => {
   const command = [process.execPath, '-e', 'console.log(process.argv[1])', '$(id); `id` "x"'];
-  const end = await runGate(command, { environment: {}, signal: never, timeoutMs: 60_000 });
+  const end = await runGateCommand(command, { environment: {}, signal: never, timeoutMs: 60_000 });
   expect(end).toMatchObject({ code: 0, lastOutput: '$(id); `id` "x"\n' });
 });
 
@@ -67,9 +67,9 @@ it('is not waited for when what it has left behind holds its output open', async
 
 it('cannot be started', async () => {
   const missing = fileOf('missing');
-  const end = await runGate([missing], { environment: {}, signal: never, timeoutMs: 60_000 });
+  const end = await runGateCommand([missing], { environment: {}, signal: never, timeoutMs: 60_000 });
   expect(end).toEqual({ kind: 'not started', reason: `spawn ${missing} ENOENT` });
-  const bad = await runGate(['a\0b'], { environment: {}, signal: never, timeoutMs: 60_000 });
+  const bad = await runGateCommand(['a\0b'], { environment: {}, signal: never, timeoutMs: 60_000 });
   expect(bad).toMatchObject({ kind: 'not started' });
 });
 

@@ -2,7 +2,7 @@ import { existsSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startStep } from '../../source/run-step/start-step.ts';
-import { settleStep, stateOfStep, stepFiles } from '../../source/run-step/step-state.ts';
+import { getStepFiles, readStepState, withdrawPendingStep } from '../../source/run-step/step-state.ts';
 import { openStepLab, type StepLab } from '../helpers/step-lab.ts';
 
 let lab: StepLab;
@@ -30,12 +30,12 @@ describe('a step', () => {
 
   it('is for its user only', async () => {
     await startStep(lab.folder, lab.command);
-    const { begun, stdout, stderr, child, supervisor, complaints } = stepFiles(lab.folder);
+    const { begun, stdout, stderr, child, supervisor, complaints } = getStepFiles(lab.folder);
     expect(modeOf(lab.folder)).toBe(0o700);
     for (const file of [begun, stdout, stderr, child, supervisor, complaints]) expect(modeOf(file)).toBe(0o600);
     lab.letGo();
     await lab.untilState('ended');
-    expect(modeOf(stepFiles(lab.folder).exit)).toBe(0o600);
+    expect(modeOf(getStepFiles(lab.folder).exit)).toBe(0o600);
   });
 
   it('leads a session of its own, and the supervisor another one', async () => {
@@ -50,7 +50,7 @@ describe('a step', () => {
     await startStep(lab.folder, lab.command);
     await lab.untilWaiting();
     await expect(startStep(lab.folder, lab.command)).rejects.toThrow('EEXIST');
-    expect(settleStep(lab.folder).kind).toBe('running');
+    expect(withdrawPendingStep(lab.folder).kind).toBe('running');
     lab.letGo();
     await lab.untilState('ended');
     await expect(startStep(lab.folder, lab.command)).rejects.toThrow('EEXIST');
@@ -60,7 +60,7 @@ describe('a step', () => {
   it('says why a talosctl cannot be started', async () => {
     const state = await startStep(lab.folder, { ...lab.command, file: '/nowhere/talosctl' });
     expect(state).toEqual({ kind: 'not started', reason: 'spawn /nowhere/talosctl ENOENT' });
-    expect(stateOfStep(lab.folder)).toEqual(state);
+    expect(readStepState(lab.folder)).toEqual(state);
   });
 
   it.each([
@@ -95,7 +95,7 @@ describe('a step', () => {
 
   it('that was never laid down has never run', () => {
     const reason = 'talos-tui exited before talosctl started';
-    expect(settleStep(lab.folder)).toEqual({ kind: 'not started', reason });
+    expect(withdrawPendingStep(lab.folder)).toEqual({ kind: 'not started', reason });
     expect(existsSync(lab.folder)).toBe(false);
   });
 });

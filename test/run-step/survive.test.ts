@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import * as pty from '@lydell/node-pty';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { startStep } from '../../source/run-step/start-step.ts';
-import { type StepState, settleStep, stepFiles } from '../../source/run-step/step-state.ts';
+import { getStepFiles, type StepState, withdrawPendingStep } from '../../source/run-step/step-state.ts';
 import { interference, launcherProgram, openStepLab, type StepLab } from '../helpers/step-lab.ts';
 
 const labs: StepLab[] = [];
@@ -31,15 +31,15 @@ function launch(lab: StepLab, environment: Readonly<Record<string, string>> = {}
 
 /** What must hold of a step, however it was interrupted; gives how it stands once nothing runs any more. */
 async function outcomeOf(lab: StepLab): Promise<StepState> {
-  const settled = settleStep(lab.folder);
+  const settled = withdrawPendingStep(lab.folder);
   const state = settled.kind === 'running' ? (await lab.toTheEnd()).state : settled;
-  const { step, begun } = stepFiles(lab.folder);
+  const { step, begun } = getStepFiles(lab.folder);
   expect(lab.starts()).toBeLessThanOrEqual(1);
   if (state.kind === 'not started') {
     // Neither now nor later: a supervisor that comes late finds nothing to begin.
     expect([existsSync(step), existsSync(begun), lab.starts()]).toEqual([false, false, 0]);
   }
-  expect(settleStep(lab.folder)).toEqual(state);
+  expect(withdrawPendingStep(lab.folder)).toEqual(state);
   return state;
 }
 
@@ -53,7 +53,7 @@ describe('a step outlives', () => {
     await lab.untilWaiting();
     launcher.kill('SIGKILL');
     await once(launcher, 'exit');
-    expect(settleStep(lab.folder).kind).toBe('running');
+    expect(withdrawPendingStep(lab.folder).kind).toBe('running');
     const end = lab.toTheEnd();
     lab.letGo();
     expect(await end).toEqual({
@@ -70,7 +70,7 @@ describe('a step outlives', () => {
     await lab.untilWaiting();
     process.kill(-terminal.pid, 'SIGHUP');
     await ended;
-    expect(settleStep(lab.folder).kind).toBe('running');
+    expect(withdrawPendingStep(lab.folder).kind).toBe('running');
     lab.letGo();
     expect(nameOf((await lab.toTheEnd()).state)).toBe('code');
     expect(lab.read('stderr')).toBe('waiting\ndone ✓\n');
@@ -82,7 +82,7 @@ describe('a step outlives', () => {
     await lab.untilWaiting();
     const { pid } = lab.identity('supervisor');
     for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGQUIT'] as const) process.kill(-pid, signal);
-    expect(settleStep(lab.folder).kind).toBe('running');
+    expect(withdrawPendingStep(lab.folder).kind).toBe('running');
     lab.letGo();
     expect(await outcomeOf(lab)).toEqual({ kind: 'ended', end: { kind: 'code', code: 7 } });
   });
@@ -92,7 +92,7 @@ describe('a step outlives', () => {
     await startStep(lab.folder, lab.command);
     await lab.untilWaiting();
     process.kill(lab.identity('supervisor').pid, 'SIGKILL');
-    expect(settleStep(lab.folder).kind).toBe('running');
+    expect(withdrawPendingStep(lab.folder).kind).toBe('running');
     const end = lab.toTheEnd();
     lab.letGo();
     expect(await end).toEqual({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../source/simulator/actions.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import { defaultEntryPath, readDefaultVersion } from '../../source/talosctl/parse/boot-entries.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import { defaultBootEntryPath, parseDefaultBootVersion } from '../../source/talosctl/parse/boot-entries.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
@@ -21,8 +21,8 @@ async function entriesAfter(commands: readonly string[], given: readonly Action[
     const { actions, now } = await simulateOverTime(`${command} -n ${node}`, lab);
     lab = { scenario, actions, now: now + 120_000 };
     const booted = await simulate(`get bootedentry -o json -n ${node}`, lab);
-    const variable = await simulate(`read ${defaultEntryPath} -n ${node}`, lab);
-    seen.push(`${specOf(booted.stdout)?.bootedEntry} ${readDefaultVersion(variable.stdout)}`);
+    const variable = await simulate(`read ${defaultBootEntryPath} -n ${node}`, lab);
+    seen.push(`${specOf(booted.stdout)?.bootedEntry} ${parseDefaultBootVersion(variable.stdout)}`);
   }
   return seen;
 }
@@ -66,10 +66,10 @@ it('the default is read after the recorded entry, and is unknown to a role that 
   for (const [given, version] of answers) {
     const runner = expectCalls([
       ['get bootedentry -o json -n 10.77.0.12 -e 127.0.0.1', answer({ stdout: recorded?.stdout ?? '' })],
-      [`read ${defaultEntryPath} -n 10.77.0.12 -e 127.0.0.1`, given],
+      [`read ${defaultBootEntryPath} -n 10.77.0.12 -e 127.0.0.1`, given],
     ]);
     const via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
-    const { values, errors } = await createClient(runner).readSurvey('defaultVersion', ['10.77.0.12'], via);
+    const { values, errors } = await createTalosClient(runner).readSurvey('defaultVersion', ['10.77.0.12'], via);
     expect([[...values.values()], errors.size]).toEqual([[version], 0]);
   }
 });

@@ -6,8 +6,8 @@ import { livedInFleet } from '../../source/simulator/clusters.ts';
 import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';
-import { readNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
-import { readDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
+import { parseNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
+import { parseConfigDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 /** What the folder and the nodes of a practice cluster do not agree on, by host name. */
@@ -20,9 +20,9 @@ async function differences(scenario: Scenario, fileOf: (hostname: string) => str
     actions,
     now,
   });
-  const printed = readNodeConfigurations(stdout);
+  const printed = parseNodeConfigurations(stdout);
   const found = worldAt(scenario, actions, now).nodes.map(({ node }) => {
-    const folder = readDocuments(files.get(fileOf(node.hostname)) ?? '');
+    const folder = parseConfigDocuments(files.get(fileOf(node.hostname)) ?? '');
     const [disk = null, active = null] = printed.filter((one) => one.node === node.address);
     const running = {
       talos: node.talosVersion,

@@ -10,7 +10,7 @@ import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { upgradedScenario } from '../../source/simulator/clusters.ts';
 import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
-import type { RunProgram } from '../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../source/talosctl/child.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { documents, start } from '../helpers/simulate.ts';
@@ -26,7 +26,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
   const bench = openWorkbench(scenario);
   const node = '192.168.1.101';
   for (const [name, text] of configurationFiles(scenario)) writeFileSync(join(folder, name), text);
-  const run: RunProgram = async ({ arguments: words }) => {
+  const run: ProgramRunner = async ({ arguments: words }) => {
     for (const file of words.filter(existsSync)) bench.files.set(file, readFileSync(file, 'utf8'));
     const { exitCode, stdout, stderr } = await bench.run(words.join(' '));
     return answer({ exitCode: exitCode as number, stdout, stderr });

@@ -3,8 +3,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { listMachines, readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
-import { readApisInUse } from '../../source/kubernetes/removed-apis.ts';
+import { listKubernetesMachines, readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
+import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { createPractice, livedInFleet, parseFault } from '../../source/simulator/practice.ts';
 import { compileCache } from '../helpers/sandbox.ts';
@@ -20,7 +20,8 @@ async function open(options: Parameters<typeof createPractice>[0] = {}) {
   onTestFinished(api.stop);
   const path = join(practice.directory, 'kubeconfig');
   const kubeconfig = readFileSync(path, 'utf8');
-  const read = (text = kubeconfig) => readKubernetes(text, { signal: new AbortController().signal, timeoutMs: 15_000 });
+  const read = (text = kubeconfig) =>
+    readKubernetesReport(text, { signal: new AbortController().signal, timeoutMs: 15_000 });
   return { practice, api, path, kubeconfig, read };
 }
 
@@ -52,7 +53,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { kubeconfig } = await open();
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
     const lost = ['scheduling.k8s.io/v1alpha2/workloads'];
-    expect(await readApisInUse(kubeconfig, ['1.36', '1.37'], lost, limits)).toEqual({
+    expect(await readRemovedApiUsage(kubeconfig, ['1.36', '1.37'], lost, limits)).toEqual({
       requested: [],
       lost: [],
     });
@@ -74,7 +75,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const begun = Date.now();
     const { kubeconfig } = await open(faults('node-down:m1mac'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-    const [, , m1mac] = await listMachines(kubeconfig, limits);
+    const [, , m1mac] = await listKubernetesMachines(kubeconfig, limits);
     expect(m1mac?.changedAt).toBeGreaterThan(begun - 60_000);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { getCommandTraits } from '../../source/domain/run/progress.ts';
-import { createUpgradeProgress } from '../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../source/talosctl/parse/upgrade-progress.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { type Recording, readRecordings } from '../helpers/recordings.ts';
 import { simulateOverTime } from '../helpers/simulate-over-time.ts';
@@ -25,7 +25,7 @@ const textOf = (line: string): string => line.replace(/^\S+: /, '').replace(/^(p
 
 /** Each line at which another phase starts to run, with that phase. */
 function phasesIn(action: Action, stderr: string): readonly string[] {
-  const following = createUpgradeProgress(getCommandTraits(action, recorded(action).argv), 0);
+  const following = createUpgradeProgressParser(getCommandTraits(action, recorded(action).argv), 0);
   const running = () => following.progress().steps.findLast(({ state }) => state === 'running')?.name;
   return stderr.split('\n').flatMap((line) => {
     const before = running();
@@ -56,7 +56,7 @@ it('follows a real machine through an upgrade, and never runs ahead of it', () =
 
 it("shows an installer's line that lacks the node's prefix", () => {
   const { argv, stderr } = recorded('upgrade');
-  const following = createUpgradeProgress(getCommandTraits('upgrade', argv), 0);
+  const following = createUpgradeProgressParser(getCommandTraits('upgrade', argv), 0);
   following.push('stderr', stderr.replace(/(?<=as default entry\n).*/s, ''), 0);
   expect(following.progress().steps[1]?.words).toBe('sd-boot: using Talos-v1.13.3.efi as default entry');
 });

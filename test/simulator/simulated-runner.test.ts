@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLineSplitter } from '../../source/talosctl/lines.ts';
-import type { StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { StreamCall, StreamResult } from '../../source/talosctl/runner.ts';
 import { type SimulatedRunner, simulatedRunner } from '../helpers/simulated-runner.ts';
 
 beforeEach(() => {
@@ -16,7 +16,7 @@ function follow(runner: SimulatedRunner, command: string, nodes: readonly string
   const controller = new AbortController();
   const lines: string[] = [];
   const splitter = createLineSplitter();
-  const stream: { end: StreamEnd | null } = { end: null };
+  const stream: { end: StreamResult | null } = { end: null };
   const call: StreamCall = {
     command: command.split(' '),
     endpoint: '192.168.1.101',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Folder, Usage } from '../../source/domain/tabs/files.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { parseFolder, parseUsage } from '../../source/talosctl/parse/files.ts';
+import { parseDiskUsage, parseFolderListing } from '../../source/talosctl/parse/files.ts';
 import { practised } from '../helpers/practised.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
@@ -15,13 +15,13 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 async function list(path: string, scenario: Scenario, now = start): Promise<Folder | undefined> {
   const node = scenario.nodes[0]?.address ?? '';
   const { stdout } = await simulate(`list -l ${path} -n ${node}`, { scenario, now });
-  return parseFolder(stdout, [node], () => true, now).values.get(node);
+  return parseFolderListing(stdout, [node], () => true, now).values.get(node);
 }
 
 async function usage(path: string, scenario: Scenario): Promise<Usage | undefined> {
   const node = scenario.nodes[0]?.address ?? '';
   const { stdout } = await simulate(`usage -d 4 ${path} -n ${node}`, { scenario });
-  return parseUsage(stdout, [node], () => true, start).values.get(node);
+  return parseDiskUsage(stdout, [node], () => true, start).values.get(node);
 }
 
 describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => {

@@ -1,13 +1,13 @@
 import { expect, it, vi } from 'vitest';
 import { createChannel } from '../../source/state/channel.ts';
 import { createEndpoints } from '../../source/state/endpoints.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Runner } from '../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
 const node = '192.168.1.101';
 /** Said by talosctl itself, before anything was sent. */
-const failing: Runner = {
+const failing: TalosctlRunner = {
   run: () => Promise.resolve(answer({ exitCode: 1, stderr: 'open /dev/fd/3: no such device or address\n' })),
   follow: () => Promise.reject(new Error('not asked for')),
   stop: () => Promise.resolve(),
@@ -15,7 +15,7 @@ const failing: Runner = {
 
 function open() {
   const onFailure = vi.fn();
-  const client = createClient(failing);
+  const client = createTalosClient(failing);
   const channel = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
   return { channel, client, onFailure };
 }

@@ -4,7 +4,7 @@ import { createEventFeed, pauseAfter } from '../../source/state/event-feed.ts';
 import { createClusterStore, update } from '../../source/state/store.ts';
 import { applyContacts, applyReading } from '../../source/state/updates.ts';
 import type { NodeEvent } from '../../source/talosctl/parse/events.ts';
-import type { StreamEnd } from '../../source/talosctl/runner.ts';
+import type { StreamResult } from '../../source/talosctl/runner.ts';
 import { answeringContact, failingContact } from '../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -219,7 +219,7 @@ describe('the stream of events', () => {
 });
 
 describe('the pause before the next stream', () => {
-  const end = (stderr: string): Pick<StreamEnd, 'stderr'> => ({ stderr });
+  const end = (stderr: string): Pick<StreamResult, 'stderr'> => ({ stderr });
   it.each([
     ['after a good one is short', '', true, 32_000, 1000],
     ['doubles after one that heard nothing', '', false, 4000, 8000],

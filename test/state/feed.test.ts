@@ -4,7 +4,7 @@ import { type Fault, homelab } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
 import { selectEtcd, selectVerdict } from '../../source/state/selectors.ts';
 import { isSettled } from '../../source/state/settled.ts';
-import type { Call, CallResult } from '../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 const [ryzen, intel, m1mac] = addresses;
@@ -284,7 +284,7 @@ describe('what the view itself has lost', () => {
     ...failure,
   });
   let broke = false;
-  const unless = (failure: Partial<CallResult>) => (_: Call, answer: () => Promise<CallResult>) =>
+  const unless = (failure: Partial<CallResult>) => (_: RunnerCall, answer: () => Promise<CallResult>) =>
     broke ? Promise.resolve(broken(failure)) : answer();
   beforeEach(() => {
     broke = false;
@@ -379,7 +379,8 @@ describe('a member that leaves etcd', () => {
 
 describe('slow answers', () => {
   const late =
-    (ms: number, isLate: (call: Call) => boolean) => async (call: Call, answer: () => Promise<CallResult>) => {
+    (ms: number, isLate: (call: RunnerCall) => boolean) =>
+    async (call: RunnerCall, answer: () => Promise<CallResult>) => {
       if (!isLate(call)) return answer();
       await new Promise((resolve) => setTimeout(resolve, ms));
       const given = await answer();
@@ -410,7 +411,7 @@ describe('slow answers', () => {
   it('of a node while it is read for the first time leave nothing of it unread', async () => {
     const start = Date.now();
     const isEarly = () => Date.now() < start + 3 * second;
-    const untilDropped = (call: Call): Promise<CallResult> =>
+    const untilDropped = (call: RunnerCall): Promise<CallResult> =>
       new Promise((resolve) => {
         const failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null } as const;
         const dropped = { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
-import type { StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { StreamCall, StreamResult } from '../../source/talosctl/runner.ts';
 import { createAddresses } from '../helpers/addresses.ts';
 import { type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -17,9 +17,9 @@ const minute = 60_000;
 /** Streams that say nothing until the test does. */
 function createStreams() {
   const calls: StreamCall[] = [];
-  const follow = (call: StreamCall): Promise<StreamEnd> => {
+  const follow = (call: StreamCall): Promise<StreamResult> => {
     calls.push(call);
-    const end: StreamEnd = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
+    const end: StreamResult = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
     return new Promise((resolve) => call.signal.addEventListener('abort', () => resolve(end)));
   };
   return { follow, members: () => calls.filter(({ command }) => command[1] === 'members') };

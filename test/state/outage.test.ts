@@ -3,7 +3,7 @@ import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { applyReplaced } from '../../source/state/replaced.ts';
 import { isSettled } from '../../source/state/settled.ts';
 import { update } from '../../source/state/store.ts';
-import type { Call, CallResult } from '../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');
@@ -22,7 +22,7 @@ function startsSince(since: number): number {
 }
 
 /** An answer that never comes: what our own time limit makes of it. */
-function hang({ timeoutMs, signal }: Call): Promise<CallResult> {
+function hang({ timeoutMs, signal }: RunnerCall): Promise<CallResult> {
   return new Promise((resolve) => {
     const end = (kind: 'timeout' | 'cancelled') => (): void =>
       resolve({

@@ -120,35 +120,35 @@ describe('endpoints', () => {
 describe('pace', () => {
   it('learns from the median what is slow, so that a few slow nodes among good ones move nothing', () => {
     const pace = createPace();
-    expect([pace.slowQuestion(), pace.slowBatch('services', 3)]).toEqual([1500, 2000]);
+    expect([pace.slowRequestMs(), pace.slowBatchMs('services', 3)]).toEqual([1500, 2000]);
     for (let i = 0; i < 20; i++) pace.recordResponse(100);
     for (let i = 0; i < 5; i++) pace.recordResponse(9000);
-    expect(pace.slowQuestion()).toBe(1500);
+    expect(pace.slowRequestMs()).toBe(1500);
     for (let i = 0; i < 25; i++) pace.recordResponse(3000);
-    expect([pace.slowQuestion(), pace.slowBatch('services', 3)]).toEqual([9000, 12_000]);
+    expect([pace.slowRequestMs(), pace.slowBatchMs('services', 3)]).toEqual([9000, 12_000]);
   });
 
   it('learns how long each kind of batch takes, so that a long one is looked into once only', () => {
     const pace = createPace();
-    pace.noteBatch('services', 3000, 3);
-    expect([pace.slowBatch('services', 3), pace.slowBatch('memory', 3)]).toEqual([9000, 2000]);
-    pace.noteBatch('get memory', 1000, 10);
-    expect([pace.slowBatch('get memory', 10), pace.slowBatch('get kubernetes', 100)]).toEqual([3000, 30_000]);
+    pace.recordBatch('services', 3000, 3);
+    expect([pace.slowBatchMs('services', 3), pace.slowBatchMs('memory', 3)]).toEqual([9000, 2000]);
+    pace.recordBatch('get memory', 1000, 10);
+    expect([pace.slowBatchMs('get memory', 10), pace.slowBatchMs('get kubernetes', 100)]).toEqual([3000, 30_000]);
   });
 
   it('lets a poll have as many nodes as it takes some seconds for, one call costing a process', () => {
     const pace = createPace();
     expect(pace.nodesPerPoll()).toBe(1000);
-    pace.noteBatch('get memory', 750, 25);
+    pace.recordBatch('get memory', 750, 25);
     expect(pace.nodesPerPoll()).toBe(500);
-    for (let i = 0; i < 25; i++) pace.noteBatch('get memory', 25_000, 25);
+    for (let i = 0; i < 25; i++) pace.recordBatch('get memory', 25_000, 25);
     expect(pace.nodesPerPoll()).toBe(15);
   });
 
   it('gives a get as many nodes as it has time for, but not so few that only talosctl starts', () => {
     const nodesAt = (durationMs: number, nodes: number) => {
       const pace = createPace();
-      pace.noteBatch('get kubernetes', durationMs, nodes);
+      pace.recordBatch('get kubernetes', durationMs, nodes);
       return pace.nodesPerGet();
     };
     expect(createPace().nodesPerGet()).toBe(25);
@@ -162,7 +162,7 @@ describe('pace', () => {
   it('leaves out what a call takes with one node alone, up to half of it', () => {
     const pace = createPace();
     pace.recordResponse(200);
-    pace.noteBatch('get kubernetes', 700, 25);
+    pace.recordBatch('get kubernetes', 700, 25);
     expect(pace.nodesPerGet()).toBe(100);
     pace.recordResponse(2500);
     expect(pace.nodesPerGet()).toBe(142);
@@ -171,7 +171,7 @@ describe('pace', () => {
   it('lets more calls wait at once where the nodes are far away', () => {
     const pace = createPace();
     expect(pace.callsAtOnce(8)).toBe(8);
-    pace.noteBatch('get kubernetes', 3000, 25);
+    pace.recordBatch('get kubernetes', 3000, 25);
     expect(pace.callsAtOnce(8)).toBe(20);
   });
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { takeSnapshot } from '../../source/state/snapshot-file.ts';
-import { createClient } from '../../source/talosctl/client.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -26,7 +26,7 @@ const saved = (bytes: number): CallResult =>
 /** talosctl that does so with the file it is given. */
 function take(file: string, does: (unverified: string) => CallResult, signal = new AbortController().signal) {
   const asked: string[] = [];
-  const client = createClient({
+  const client = createTalosClient({
     async run(call) {
       asked.push(call.command.slice(0, 2).join(' '));
       return does(call.command[2] ?? '');

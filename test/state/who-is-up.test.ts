@@ -23,7 +23,7 @@ function listen(nodes: readonly string[]) {
         }),
     },
     nodes,
-    { onFirst: (ms) => reported.push(ms), onUp: (up) => reported.push([...up]), patienceMs: 1500 },
+    { onFirst: (ms) => reported.push(ms), onUp: (up) => reported.push([...up]), timeoutMs: 1500 },
   ).then(() => reported.push('end'));
   const speak = (text: string) => stream?.onBytes(Buffer.from(text));
   return { told: reported, ended, speak, end: () => end() };

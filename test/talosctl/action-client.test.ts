@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { auditedRunner } from '../../source/talosctl/audited-runner.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import { isMutating, needsOneNode } from '../../source/talosctl/commands.ts';
-import type { Via } from '../../source/talosctl/reading.ts';
+import { createAuditedRunner } from '../../source/talosctl/audited-runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import { isMutatingCommand, isSingleNodeCommand } from '../../source/talosctl/commands.ts';
+import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
-const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
+const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 
 /** What comes of a command that is answered so. */
 function act(words: string, answered: CallResult) {
   const runner = expectCalls([[`${words} -n ${ryzen} -e 127.0.0.1`, answered]]);
-  return createClient(runner).act(ryzen, words.split(' '), via);
+  return createTalosClient(runner).act(ryzen, words.split(' '), via);
 }
 
 const failed = (stderr: string) => answer({ exitCode: 1, stderr });
@@ -116,10 +116,10 @@ it.each([
   [['etcd', 'alarm', 'disarm']],
   [['etcd', 'remove-member', '00000000000000a1']],
 ])('%j is noted, and refused without its one node', async (command) => {
-  expect([isMutating(command), needsOneNode(command)]).toEqual([true, true]);
+  expect([isMutatingCommand(command), isSingleNodeCommand(command)]).toEqual([true, true]);
   const notes: string[] = [];
   const text = `${command.join(' ')} -n ${ryzen} -e 127.0.0.1`;
-  const runner = auditedRunner(expectCalls([[text, answer({})]]), ({ outcome }) => void notes.push(outcome));
-  expect(await createClient(runner).act(ryzen, command, via)).toEqual({ kind: 'taken' });
+  const runner = createAuditedRunner(expectCalls([[text, answer({})]]), ({ outcome }) => void notes.push(outcome));
+  expect(await createTalosClient(runner).act(ryzen, command, via)).toEqual({ kind: 'taken' });
   expect(notes).toEqual(['begun', 'exit code 0']);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildArguments } from '../../source/talosctl/commands.ts';
+import { buildTalosctlArguments } from '../../source/talosctl/commands.ts';
 import { AppError } from '../../source/text/errors.ts';
 
 const identity = { talosconfig: '/home/u/.talos/config', context: 'homelab' };
@@ -8,7 +8,7 @@ const shared = ['--talosconfig', '/home/u/.talos/config', '--context', 'homelab'
 describe('the arguments of a call', () => {
   it('name endpoint, nodes, talosconfig and context', () => {
     const target = { endpoint: '192.168.1.101', nodes: ['192.168.1.102', 'fd00::3'] };
-    expect(buildArguments(['get', 'members', '-o', 'json'], target, identity)).toEqual([
+    expect(buildTalosctlArguments(['get', 'members', '-o', 'json'], target, identity)).toEqual([
       ...['get', 'members', '-o', 'json', '-e', '192.168.1.101', '-n', '192.168.1.102,fd00::3'],
       ...shared,
     ]);
@@ -16,7 +16,7 @@ describe('the arguments of a call', () => {
 
   it('leave endpoint and nodes out for a command about the talosconfig', () => {
     const target = { endpoint: null, nodes: [] };
-    expect(buildArguments(['config', 'info'], target, identity)).toEqual(['config', 'info', ...shared]);
+    expect(buildTalosctlArguments(['config', 'info'], target, identity)).toEqual(['config', 'info', ...shared]);
   });
 
   it.each([
@@ -38,7 +38,7 @@ describe('the arguments of a call', () => {
     [['get', 'members'], 'e', ['a b'], 'is not an address'],
     [['get', 'members'], '-x', ['a'], 'is not an address'],
   ])('are refused: %j through %j on %j', (command, endpoint, nodes, reason) => {
-    const build = () => buildArguments(command, { endpoint, nodes }, identity);
+    const build = () => buildTalosctlArguments(command, { endpoint, nodes }, identity);
     expect(build).toThrow(AppError);
     expect(build).toThrow(reason);
   });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { type AuditedCall, auditedRunner } from '../../source/talosctl/audited-runner.ts';
+import { type AuditedCall, createAuditedRunner } from '../../source/talosctl/audited-runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
 const call = (...command: readonly string[]) => ({ command, endpoint: 'e', nodes: ['n'], timeoutMs: 1000 });
 
 function audited(runner: ReturnType<typeof expectCalls>) {
   const notes: AuditedCall[] = [];
-  return { notes, runner: auditedRunner(runner, (one) => notes.push(one)) };
+  return { notes, runner: createAuditedRunner(runner, (one) => notes.push(one)) };
 }
 
 describe('the audited runner', () => {
@@ -47,7 +47,7 @@ describe('the audited runner', () => {
 
   it('does not run what cannot be noted', async () => {
     const inner = expectCalls([]);
-    const runner = auditedRunner(inner, () => {
+    const runner = createAuditedRunner(inner, () => {
       throw new Error('disk full');
     });
     const { exitCode, failure } = await runner.run(call('reboot'));
@@ -57,7 +57,7 @@ describe('the audited runner', () => {
 
   it('says what it has done when only its end cannot be noted', async () => {
     let count = 0;
-    const runner = auditedRunner(expectCalls([['reboot -n n -e e', answer({})]]), () => {
+    const runner = createAuditedRunner(expectCalls([['reboot -n n -e e', answer({})]]), () => {
       count += 1;
       if (count > 1) throw new Error('disk full');
     });

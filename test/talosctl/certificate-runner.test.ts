@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { certificateRunner } from '../../source/talosctl/certificate-runner.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { CallResult, Runner } from '../../source/talosctl/runner.ts';
+import { withExpiredCertDetection } from '../../source/talosctl/certificate-runner.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { CallResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -13,8 +13,8 @@ const node = '192.168.1.101';
 function clientWith(answers: readonly Partial<CallResult>[], notAfter: number | null = expiredAt) {
   const rest = [...answers];
   const next = async (): Promise<CallResult> => answer(rest.shift() ?? {});
-  const runner: Runner = { run: next, follow: next, stop: async () => {} };
-  return createClient(certificateRunner(runner, () => notAfter));
+  const runner: TalosctlRunner = { run: next, follow: next, stop: async () => {} };
+  return createTalosClient(withExpiredCertDetection(runner, () => notAfter));
 }
 
 const failure = async (client: ReturnType<typeof clientWith>) => {

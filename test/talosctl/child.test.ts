@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { watchOver } from '../../source/talosctl/child.ts';
+import { startWatchdog } from '../../source/talosctl/child.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 async function endsAfter(starved: () => number): Promise<number> {
   const startedAt = Date.now();
   const end = vi.fn();
-  watchOver({ pid: undefined, stdout: null, stderr: null, end }, 5000, new AbortController().signal, starved);
+  startWatchdog({ pid: undefined, stdout: null, stderr: null, end }, 5000, new AbortController().signal, starved);
   while (end.mock.calls.length === 0) await vi.advanceTimersByTimeAsync(100);
   return Date.now() - startedAt;
 }

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { factNames } from '../../source/domain/node.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Via } from '../../source/talosctl/reading.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const all = [ryzen, intel, m1mac];
-const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
+const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 const versions = ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.0-rc.1'];
 
 // The moment at which the services' ages are read.
@@ -18,21 +18,21 @@ afterEach(() => vi.useRealTimers());
 
 describe.each(versions)('reading the recordings of %s', (version) => {
   it.each(factNames)('gives %s of every node', async (fact) => {
-    const reading = await createClient(replayRunner(`${version}/healthy`)).readFact(fact, all, via);
+    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).readFact(fact, all, via);
     expect([...reading.errors]).toEqual([]);
     expect([...reading.values.keys()].sort()).toEqual(all);
     expect(reading.values.get(intel)).toMatchSnapshot();
   });
 
   it('gives the lists of the cluster', async () => {
-    const client = createClient(replayRunner(`${version}/healthy`));
+    const client = createTalosClient(replayRunner(`${version}/healthy`));
     expect((await client.readMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
     expect((await client.readEtcdMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
     expect((await client.readClusterName(ryzen, via)).values.get(ryzen)).toBe('homelab');
   });
 
   it('tells what is wrong in degraded', async () => {
-    const client = createClient(replayRunner(`${version}/degraded`));
+    const client = createTalosClient(replayRunner(`${version}/degraded`));
     const status = (await client.readFact('machineStatus', all, via)).values.get(ryzen);
     expect(status).toMatchObject({ stage: 'running', ready: false });
     expect(status?.unmetConditions.map(({ name }) => name)).toEqual(['services', 'staticPods']);
@@ -51,7 +51,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
   });
 
   it('keeps the good nodes when a later one is down, whatever the exit code is', async () => {
-    const client = createClient(replayRunner(`${version}/node-down`));
+    const client = createTalosClient(replayRunner(`${version}/node-down`));
     for (const fact of ['version', 'services', 'memory', 'etcdStatus', 'machineStatus', 'kubernetes'] as const) {
       const reading = await client.readFact(fact, all, via);
       expect([...reading.values.keys()].sort(), fact).toEqual([ryzen, intel]);
@@ -63,7 +63,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('asks a get again without its first node when that is down', async () => {
     const runner = replayRunner(`${version}/first-node-down`);
-    const reading = await createClient(runner).readFact('machineStatus', [m1mac, ryzen, intel], via);
+    const reading = await createTalosClient(runner).readFact('machineStatus', [m1mac, ryzen, intel], via);
     expect(runner.calls).toEqual([
       `get machinestatus -o json -n ${m1mac},${ryzen},${intel} -e 127.0.0.1`,
       `get machinestatus -o json -n ${ryzen},${intel} -e 127.0.0.1`,
@@ -74,13 +74,17 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('knows an endpoint that is dead from a node that is', async () => {
     const dead = { ...via, endpoint: '127.0.0.9' };
-    const reading = await createClient(replayRunner(`${version}/endpoint-dead`)).readFact('version', [ryzen], dead);
+    const reading = await createTalosClient(replayRunner(`${version}/endpoint-dead`)).readFact(
+      'version',
+      [ryzen],
+      dead,
+    );
     expect(reading.endpointFailure).toMatchObject({ kind: 'refused', connection: true });
     expect(reading.endpointAnswered).toBe(false);
   });
 
   it('says that the certificate has expired', async () => {
-    const reading = await createClient(replayRunner(`${version}/cert-expired`)).readFact('version', all, via);
+    const reading = await createTalosClient(replayRunner(`${version}/cert-expired`)).readFact('version', all, via);
     expect(reading.endpointFailure).toMatchObject({ kind: 'certificate-expired' });
     expect(reading.errors.get(intel)?.hint).toContain('talos-tui talosconfig');
   });
@@ -92,7 +96,7 @@ describe('a certificate of another authority', () => {
   const read = (nodes: readonly string[], endpoint: string) => {
     const stderr = `error getting version: ${words}\n`;
     const runner = { ...replayRunner('v1.13.3/healthy'), run: async () => answer({ stderr, exitCode: 1 }) };
-    return createClient(runner).readFact('version', nodes, { ...via, endpoint });
+    return createTalosClient(runner).readFact('version', nodes, { ...via, endpoint });
   };
 
   it('may be the node’s, which was wiped, where it was asked through another one', async () => {
@@ -130,7 +134,7 @@ describe('answers that are not as they should be', () => {
       const runner = expectCalls([
         [`get machinestatus -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: json(node, 'running') })],
       ]);
-      const reading = await createClient(runner).readFact('machineStatus', [ryzen], via);
+      const reading = await createTalosClient(runner).readFact('machineStatus', [ryzen], via);
       expect(reading.values.get(ryzen)?.stage).toBe('running');
       runner.verify();
     }
@@ -151,7 +155,7 @@ describe('answers that are not as they should be', () => {
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: line('amd64').repeat(2) })],
       [`version --json -n ${nodes.slice(2).join()} -e 127.0.0.1`, answer({ stdout: line('arm64').repeat(2) })],
     ]);
-    const reading = await createClient(runner).readFact('version', nodes, via);
+    const reading = await createTalosClient(runner).readFact('version', nodes, via);
     expect(nodes.map((node) => reading.values.get(node)?.architecture)).toEqual(['amd64', 'amd64', 'arm64', 'arm64']);
     runner.verify();
   });
@@ -166,7 +170,7 @@ describe('answers that are not as they should be', () => {
       [`get machinestatus -o json -n ${nodes.join()} -e ${first}`, answer({ exitCode: 1, stderr })],
       [`get machinestatus -o json -n ${healthy.join()} -e ${first}`, answer({ stdout })],
     ]);
-    const reading = await createClient(runner).readFact('machineStatus', nodes, { ...via, endpoint: first });
+    const reading = await createTalosClient(runner).readFact('machineStatus', nodes, { ...via, endpoint: first });
     expect([...reading.values.keys()]).toEqual(healthy);
     expect([...reading.errors]).toMatchObject([
       [dead, { kind: 'no-route', message: `dial tcp ${dead}:50000: connect: no route to host` }],
@@ -186,7 +190,7 @@ describe('answers that are not as they should be', () => {
       [`get kubeletspec -o json -n ${ryzen} -e 127.0.0.1`, answer({ exitCode: 1, stderr: denied })],
       [`get kubeletstatus -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: status })],
     ]);
-    const reading = await createClient(runner).readFact('kubernetesVersion', [ryzen], via);
+    const reading = await createTalosClient(runner).readFact('kubernetesVersion', [ryzen], via);
     expect(reading.values.get(ryzen)).toBe('v1.37.0');
     expect(reading.errors.size).toBe(0);
     runner.verify();
@@ -214,7 +218,7 @@ describe('answers that are not as they should be', () => {
       [`containers -n ${nodes} -e 127.0.0.1`, answer({ stdout: aligned(running) })],
       [`image list --namespace system -n ${intel} -e 127.0.0.1`, answer({ stdout: aligned(images) })],
     ]);
-    const reading = await createClient(runner).readFact('kubernetesVersion', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).readFact('kubernetesVersion', [ryzen, intel], via);
     expect([...reading.values]).toEqual([
       [ryzen, 'v1.34.1'],
       [intel, 'v1.34.2'],
@@ -228,7 +232,7 @@ describe('answers that are not as they should be', () => {
     const runner = expectCalls([
       [`get machinestatus -o json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: cut, exitCode: 1 })],
     ]);
-    const reading = await createClient(runner).readFact('machineStatus', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).readFact('machineStatus', [ryzen, intel], via);
     expect([...reading.values.keys()]).toEqual([ryzen]);
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
   });
@@ -240,7 +244,7 @@ describe('answers that are not as they should be', () => {
     const stdout = header + whole + row(intel, 'etcd').slice(0, 30);
     const command = `service -n ${ryzen},${intel} -e 127.0.0.1`;
     const runner = expectCalls([[command, answer({ stdout, exitCode: 1 })]]);
-    const reading = await createClient(runner).readFact('services', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).readFact('services', [ryzen, intel], via);
     expect(reading.values.get(ryzen)?.map(({ id }) => id)).toEqual(['apid', 'etcd']);
     expect(reading.values.has(intel)).toBe(false);
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
@@ -256,7 +260,7 @@ describe('answers that are not as they should be', () => {
     const stdout = `${extension('i915')}\n${extension('intel-ucode').slice(0, 50)}`;
     const command = `get extensions -o json -n ${ryzen} -e 127.0.0.1`;
     const runner = expectCalls([[command, answer({ stdout, exitCode: 1 })]]);
-    const reading = await createClient(runner).readFact('extensions', [ryzen], via);
+    const reading = await createTalosClient(runner).readFact('extensions', [ryzen], via);
     expect(reading.values.size).toBe(0);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'parse' });
   });
@@ -264,7 +268,7 @@ describe('answers that are not as they should be', () => {
   it('never make up “none” from an answer that failed', async () => {
     const failed = answer({ exitCode: 1, stderr: 'rpc error: code = Internal desc = boom\n' });
     const runner = expectCalls([[`get nodestatus -o json -n ${ryzen} -e 127.0.0.1`, failed]]);
-    const reading = await createClient(runner).readFact('kubernetes', [ryzen], via);
+    const reading = await createTalosClient(runner).readFact('kubernetes', [ryzen], via);
     expect(reading.values.size).toBe(0);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'other', message: 'boom' });
   });
@@ -276,7 +280,7 @@ describe('answers that are not as they should be', () => {
       spec: { hostname: 'ryzen\u001b]0;owned\u0007\u001b[31m\u202e' },
     });
     const runner = expectCalls([[`get hostname -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: hostile })]]);
-    const reading = await createClient(runner).readFact('hostname', [ryzen], via);
+    const reading = await createTalosClient(runner).readFact('hostname', [ryzen], via);
     expect(reading.values.get(ryzen)).toBe('ryzen');
   });
 
@@ -289,7 +293,7 @@ describe('answers that are not as they should be', () => {
     };
     const stdout = JSON.stringify({ node: ryzen, metadata: { id: 'evil', version: 1 }, spec });
     const runner = expectCalls([[`get members -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout })]]);
-    const members = (await createClient(runner).readMembers(ryzen, via)).values.get(ryzen);
+    const members = (await createTalosClient(runner).readMembers(ryzen, via)).values.get(ryzen);
     expect(members?.[0]?.addresses).toEqual(['fd00::1']);
   });
 
@@ -298,7 +302,7 @@ describe('answers that are not as they should be', () => {
       ...expectCalls([]),
       run: () => Promise.reject(new AppError('configuration', 'refused: x')),
     };
-    const reading = await createClient(refusing).readFact('version', ['x y'], via);
+    const reading = await createTalosClient(refusing).readFact('version', ['x y'], via);
     expect(reading.errors.get('x y')).toMatchObject({ kind: 'configuration', message: 'refused: x' });
   });
 
@@ -307,7 +311,7 @@ describe('answers that are not as they should be', () => {
     const runner = expectCalls([
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ exitCode: null, failure })],
     ]);
-    const reading = await createClient(runner).readFact('version', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).readFact('version', [ryzen, intel], via);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'timeout', connection: true });
     expect(reading.endpointFailure).toBeNull();
     expect(reading.endpointAnswered).toBe(false);
@@ -328,7 +332,7 @@ describe('whose failure it is', () => {
     const runner = expectCalls([
       [`get machinestatus -o json -n ${node} -e ${endpoint}`, answer({ exitCode: 1, stderr: dial(dialled) })],
     ]);
-    const reading = await createClient(runner).readFact('machineStatus', [node], { ...via, endpoint });
+    const reading = await createTalosClient(runner).readFact('machineStatus', [node], { ...via, endpoint });
     if (expected) expect(reading.endpointFailure).toMatchObject(expected);
     else expect(reading.endpointFailure).toBeNull();
     expect(reading.errors.get(node)?.kind).toBe('refused');
@@ -339,7 +343,7 @@ describe('whose failure it is', () => {
     const runner = expectCalls([
       ['get machinestatus -o json -n cp3.lan -e 192.168.1.101', answer({ exitCode: 1, stderr })],
     ]);
-    const reading = await createClient(runner).readFact('machineStatus', ['cp3.lan'], {
+    const reading = await createTalosClient(runner).readFact('machineStatus', ['cp3.lan'], {
       ...via,
       endpoint: '192.168.1.101',
     });
@@ -357,7 +361,7 @@ describe('workers', () => {
       spec: { memberID: '1f' },
     });
     const runner = expectCalls([[`get etcdmember -o json -n ${ryzen},${worker} -e 127.0.0.1`, answer({ stdout })]]);
-    const reading = await createClient(runner).readFact('etcdMemberId', [ryzen, worker], via);
+    const reading = await createTalosClient(runner).readFact('etcdMemberId', [ryzen, worker], via);
     expect(reading.values.get(worker)).toBeNull();
     expect(reading.values.get(ryzen)).toBe('000000000000001f');
   });

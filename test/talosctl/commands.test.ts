@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { isLocal, isMutating, isReadOnly, needsOneNode } from '../../source/talosctl/commands.ts';
+import {
+  isLocalCommand,
+  isMutatingCommand,
+  isReadOnlyCommand,
+  isSingleNodeCommand,
+} from '../../source/talosctl/commands.ts';
 
 describe('which commands only read', () => {
   it.each([
@@ -14,9 +19,9 @@ describe('which commands only read', () => {
     ['logs', '-f', 'kubelet'],
     ['list', '-l', '/var'],
   ])('%s reads', (...command) => {
-    expect(isReadOnly(command)).toBe(true);
-    expect(needsOneNode(command)).toBe(false);
-    expect(isMutating(command)).toBe(false);
+    expect(isReadOnlyCommand(command)).toBe(true);
+    expect(isSingleNodeCommand(command)).toBe(false);
+    expect(isMutatingCommand(command)).toBe(false);
   });
 
   it.each([
@@ -35,20 +40,20 @@ describe('which commands only read', () => {
     ['image', 'pull', '--namespace', 'system', 'x'],
     ['a-command-of-the-future'],
   ])('%s may change something', (...command) => {
-    expect(isReadOnly(command)).toBe(false);
-    expect(needsOneNode(command)).toBe(true);
-    expect(isMutating(command)).toBe(true);
+    expect(isReadOnlyCommand(command)).toBe(false);
+    expect(isSingleNodeCommand(command)).toBe(true);
+    expect(isMutatingCommand(command)).toBe(true);
   });
 
   it.each([['read', '/proc/uptime'], ['kubeconfig', '-'], ['health']])('%s reads, and needs one node', (...command) => {
-    expect(needsOneNode(command)).toBe(true);
-    expect(isMutating(command)).toBe(false);
+    expect(isSingleNodeCommand(command)).toBe(true);
+    expect(isMutatingCommand(command)).toBe(false);
   });
 
   it('knows the commands that talk to no node', () => {
-    expect(isLocal(['config', 'info'])).toBe(true);
-    expect(isLocal(['version', '--client'])).toBe(true);
-    expect(isLocal(['version', '--json'])).toBe(false);
-    expect(isMutating(['version', '--client'])).toBe(false);
+    expect(isLocalCommand(['config', 'info'])).toBe(true);
+    expect(isLocalCommand(['version', '--client'])).toBe(true);
+    expect(isLocalCommand(['version', '--json'])).toBe(false);
+    expect(isMutatingCommand(['version', '--client'])).toBe(false);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createClient } from '../../source/talosctl/client.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 
 const [ryzen, via] = ['192.168.1.101', { endpoint: '127.0.0.1', timeoutMs: 1000 }] as const;
@@ -9,7 +9,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])(
   async (version) => {
     const runner = replayRunner(`${version}/derived`);
     const types = ['kernelparamstatuses', 'kernelmodulestatuses', 'nodelabelspecs', 'hostnamestatuses'];
-    const derived = await createClient(runner).readDerived(types, ryzen, via);
+    const derived = await createTalosClient(runner).readDerived(types, ryzen, via);
     expect(runner.calls).toHaveLength(types.length);
     expect(derived).toBeInstanceOf(Map);
     const values = [...(derived as ReadonlyMap<string, string>)];
@@ -26,7 +26,7 @@ it('stops at the first type that a node does not answer', async () => {
   const runner = expectCalls([
     ['get staticpods -o json -n 192.168.1.101 -e 127.0.0.1', answer({ exitCode: 1, stderr })],
   ]);
-  const derived = await createClient(runner).readDerived(['staticpods', 'manifests'], ryzen, via);
+  const derived = await createTalosClient(runner).readDerived(['staticpods', 'manifests'], ryzen, via);
   expect(derived).toEqual({ problem: expect.stringContaining('no route to host') });
   runner.verify();
 });

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { endEarly, startEarly, takeEarly } from '../../source/talosctl/early-child.ts';
+import { startEarlyChild, stopEarlyChild, takeEarlyChild } from '../../source/talosctl/early-child.ts';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
 
-afterEach(endEarly);
+afterEach(stopEarlyChild);
 
 const script = 'process.stdout.write(String(process.pid))';
 
@@ -15,7 +15,7 @@ describe('an early child', () => {
     const runner = createProcessRunner(program, { talosconfig: '/t', context: 'c' });
     const call = { command: ['version', '--json'], endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
     const args = ['version', '--json', '-e', 'e', '-n', 'n', '--talosconfig', '/t', '--context', 'c'];
-    startEarly(program.file, [...program.leadingArguments, ...args]);
+    startEarlyChild(program.file, [...program.leadingArguments, ...args]);
     const other = await runner.run({ ...call, nodes: ['m'] });
     const first = await runner.run(call);
     const second = await runner.run(call);
@@ -25,8 +25,8 @@ describe('an early child', () => {
   });
 
   it('says why it could not be started', async () => {
-    startEarly('/does/not/exist', []);
-    expect(await takeEarly('/does/not/exist', [])?.ended).toEqual({
+    startEarlyChild('/does/not/exist', []);
+    expect(await takeEarlyChild('/does/not/exist', [])?.ended).toEqual({
       exitCode: null,
       signal: null,
       code: 'ENOENT',
@@ -41,12 +41,12 @@ describe('an early child', () => {
       setInterval(() => {}, 1000); ${write('running')};`;
     const stateIs = (state: string) =>
       vi.waitFor(() => expect(readFileSync(file, 'utf8')).toBe(state), { timeout: 60_000 });
-    startEarly(process.execPath, ['-e', forever]);
+    startEarlyChild(process.execPath, ['-e', forever]);
     await stateIs('running');
-    expect(takeEarly(process.execPath, ['-e', 'another'])).toBeNull();
-    endEarly();
+    expect(takeEarlyChild(process.execPath, ['-e', 'another'])).toBeNull();
+    stopEarlyChild();
     await stateIs('ended');
-    expect(takeEarly(process.execPath, ['-e', forever])).toBeNull();
+    expect(takeEarlyChild(process.execPath, ['-e', forever])).toBeNull();
     rmSync(folder, { recursive: true });
   });
 });

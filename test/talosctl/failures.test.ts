@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { attribute } from '../../source/talosctl/attribute.ts';
-import { classify, readErrors } from '../../source/talosctl/failures.ts';
+import { attributeResponse } from '../../source/talosctl/attribute.ts';
+import { classifyFailure, parseErrorReport } from '../../source/talosctl/failures.ts';
 import { parseServices } from '../../source/talosctl/parsers.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
@@ -44,28 +44,33 @@ describe('classifying what talosctl says', () => {
     ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', 'timeout', false, null],
     ['something nobody has ever seen', 'other', false, null],
   ])('%s', (text, kind, connection, dialled) => {
-    expect(classify(text)).toMatchObject({ kind, connection, dialled });
+    expect(classifyFailure(text)).toMatchObject({ kind, connection, dialled });
   });
 
   it('says plainly that etcd does not respond, and keeps any other cause', () => {
     const said = 'code = Unavailable desc = failed to create etcd client: error building etcd client:';
-    expect(classify(`${said} context deadline exceeded`).message).toBe('the etcd service is not responding');
-    expect(classify(`${said} no certificate`).message).toContain('no certificate');
+    expect(classifyFailure(`${said} context deadline exceeded`).message).toBe('the etcd service is not responding');
+    expect(classifyFailure(`${said} no certificate`).message).toContain('no certificate');
   });
 
   it('keeps talosctl’s own last words, without its wrapping and without control sequences', () => {
     const text =
       'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 1.2.3.4:50000: connect: no route to host"';
-    expect(classify(text).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
-    expect(classify(`1 error occurred:\n ${text}\n`).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
+    expect(classifyFailure(text).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
+    expect(classifyFailure(`1 error occurred:\n ${text}\n`).message).toBe(
+      'dial tcp 1.2.3.4:50000: connect: no route to host',
+    );
     // The words of `upgrade-k8s`, whose library counts in another form.
     const refused = 'DaemonSet.apps "kube-proxy" is invalid: spec.selector: field is immutable';
     const said = `1 error(s) occurred:\n\t${refused}`;
-    expect([classify(said), ...readErrors(said).unnamed].map(({ message }) => message)).toEqual([refused, refused]);
+    expect([classifyFailure(said), ...parseErrorReport(said).unnamed].map(({ message }) => message)).toEqual([
+      refused,
+      refused,
+    ]);
     const foreign =
       'rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority (possibly because of \\"x509: Ed25519 verification failure\\" while trying to verify candidate authority certificate \\"talos\\")"';
-    expect(classify(foreign).message).toBe('x509: certificate signed by unknown authority');
-    expect(classify('\u001b[31mred\u001b[0m \u001b]52;c;Zm9v\u0007words').message).toBe('red words');
+    expect(classifyFailure(foreign).message).toBe('x509: certificate signed by unknown authority');
+    expect(classifyFailure('\u001b[31mred\u001b[0m \u001b]52;c;Zm9v\u0007words').message).toBe('red words');
   });
 });
 
@@ -75,7 +80,7 @@ it.each([
   'remote error: tls: no application protocol',
 ])('a machine on which another server has the port is no Talos: %s', (words) => {
   const said = `rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: ${words}"`;
-  expect(classify(said)).toMatchObject({
+  expect(classifyFailure(said)).toMatchObject({
     message: 'something other than Talos uses port 50000',
     connection: true,
     hint: expect.stringMatching(/^check the address/),
@@ -83,14 +88,16 @@ it.each([
 });
 
 it('a machine that awaits its configuration has a certificate of its own: that is named first', () => {
-  const { kind, hint } = classify('tls: failed to verify certificate: x509: certificate signed by unknown authority');
+  const { kind, hint } = classifyFailure(
+    'tls: failed to verify certificate: x509: certificate signed by unknown authority',
+  );
   expect(kind).toBe('certificate');
   expect(hint).toMatch(/^the machine may be waiting for its configuration \(maintenance mode\)/);
 });
 
 it('a talosctl that has no `disks` any more leads an old Talos nowhere: another one is named', () => {
   const reported = readRecordings('v1.9.5', 'healthy').find(({ argv }) => argv[0] === 'disks');
-  const { unnamed } = readErrors(reported?.stderr ?? '');
+  const { unnamed } = parseErrorReport(reported?.stderr ?? '');
   expect(unnamed).toMatchObject([{ kind: 'configuration', message: expect.stringMatching(/--talosctl PATH$/) }]);
 });
 
@@ -106,12 +113,12 @@ it.each([
   ['rpc error: code = PermissionDenied desc = not authorized', /os:admin allows it$/],
   ['tls: failed to verify certificate: x509: certificate signed by unknown authority', /apply-config --insecure/],
 ])('%s: what to do is said', (text, next) => {
-  expect(classify(text).hint).toMatch(next);
+  expect(classifyFailure(text).hint).toMatch(next);
 });
 
 describe('errors by node', () => {
   it('are read from a WARNING that names the nodes', () => {
-    const report = readErrors(
+    const report = parseErrorReport(
       'WARNING: 2 errors occurred:\n\t* 192.168.1.102: rpc error: code = Unavailable desc = x\n\t* 192.168.1.103: rpc error: code = PermissionDenied desc = not authorized\n\n\n',
     );
     expect([...report.byNode.keys()]).toEqual(['192.168.1.102', '192.168.1.103']);
@@ -121,13 +128,13 @@ describe('errors by node', () => {
 
   it('are no errors: version skew and empty lines', () => {
     const skew = 'WARNING: 192.168.1.101: server version 1.13.1 is older than client version 1.13.3\n\n';
-    expect(readErrors(skew)).toMatchObject({ byNode: new Map(), unnamed: [] });
+    expect(parseErrorReport(skew)).toMatchObject({ byNode: new Map(), unnamed: [] });
   });
 
   it('are none: nodes that were not waited for (talosctl 1.14 names each when it is ended)', () => {
     const canceled = 'rpc error: code = Canceled desc = context canceled';
     const stderr = `192.168.1.101: error getting server version: ${canceled}\nerror from node 192.168.1.102: ${canceled}\n`;
-    expect(readErrors(stderr)).toMatchObject({ byNode: new Map(), unnamed: [], isNotBegun: false });
+    expect(parseErrorReport(stderr)).toMatchObject({ byNode: new Map(), unnamed: [], hasVersionCheckFailed: false });
   });
 
   it.each(recordedVersions())('every recorded failure of %s gives at least one', (version) => {
@@ -136,7 +143,7 @@ describe('errors by node', () => {
       .filter(({ exitCode, stderr, argv }) => exitCode === 1 && stderr !== '' && argv[0] !== 'disks');
     expect(failed.length).toBeGreaterThan(10);
     for (const { stderr, argv } of failed) {
-      const report = readErrors(stderr);
+      const report = parseErrorReport(stderr);
       expect(report.byNode.size + report.unnamed.length, argv.join(' ')).toBeGreaterThan(0);
       expect(
         [...report.byNode.values(), ...report.unnamed].filter(({ kind }) => kind === 'parse'),
@@ -149,7 +156,7 @@ describe('errors by node', () => {
 it.each(['context ', 'dial tcp [', 'lookup ', 'error a: '])(
   'a text of a megabyte does not hold up anything: %j again and again',
   (word) => {
-    expect(classify(word.repeat(1_000_000 / word.length)).message.length).toBeLessThan(10_000);
+    expect(classifyFailure(word.repeat(1_000_000 / word.length)).message.length).toBeLessThan(10_000);
   },
   10_000,
 );
@@ -165,7 +172,7 @@ describe('as talosctl 1.13.3 says it', () => {
       'name',
     ],
   ])('%s', (text, kind) => {
-    expect(classify(text).kind).toBe(kind);
+    expect(classifyFailure(text).kind).toBe(kind);
   });
 
   it.each([
@@ -175,8 +182,8 @@ describe('as talosctl 1.13.3 says it', () => {
   ])('a name that does not exist, with the endpoint %s and the node %s', (endpoint, node, ofEndpoint) => {
     const stderr =
       'error listing services: rpc error: code = Unavailable desc = name resolver error: produced zero addresses\n';
-    const reader = { fan: 'proxied', parse: parseServices } as const;
-    const { reading } = attribute(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
+    const reader = { fanOut: 'proxied', parse: parseServices } as const;
+    const { reading } = attributeResponse(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
     expect(reading.endpointFailure).toEqual(ofEndpoint && expect.objectContaining(ofEndpoint));
     expect(reading.errors.get(node)).toMatchObject({ kind: 'name', answered: false });
   });
@@ -184,24 +191,24 @@ describe('as talosctl 1.13.3 says it', () => {
 
 it('says why Talos 1.14 refused a configuration, without the prefixes of talosctl and gRPC', () => {
   const said = '192.168.1.101: error applying configuration: rpc error: code = InvalidArgument desc = decode error';
-  expect(classify(said).message).toBe('decode error');
+  expect(classifyFailure(said).message).toBe('decode error');
 });
 
 describe('an error of several lines', () => {
   it('keeps the reason of a failed pull', () => {
     const pull = readRecordings('v1.13.3', 'real-vm-commands').find(({ argv }) => argv[0] === 'image');
-    const { byNode, unnamed } = readErrors(pull?.stderr ?? '');
+    const { byNode, unnamed } = parseErrorReport(pull?.stderr ?? '');
     expect([byNode.get('10.77.0.12')?.message, unnamed]).toEqual(['not found', []]);
   });
 
   it('keeps each reason with its node', () => {
     const own = 'rpc error: code = Unknown desc = 2 errors occurred:\n\t* one\n\t* two\n\n';
-    const { byNode, unnamed } = readErrors(`2 errors occurred:\n\t* 10.0.0.1: ${own}\t* 10.0.0.2: ${own}`);
+    const { byNode, unnamed } = parseErrorReport(`2 errors occurred:\n\t* 10.0.0.1: ${own}\t* 10.0.0.2: ${own}`);
     expect([...byNode.values(), ...unnamed].map(({ message }) => message)).toEqual(['one; two', 'one; two']);
   });
 
   it('does not take a registry that is down for a node that is', () => {
-    const { byNode } = readErrors(
+    const { byNode } = parseErrorReport(
       'error from node 10.0.0.1: rpc error: code = Unknown desc = error pulling image: 1 error(s) occurred:\n\tdial tcp 10.0.0.9:443: connect: connection refused\n',
     );
     expect(byNode.get('10.0.0.1')).toMatchObject({ connection: false, dialled: null });
@@ -215,8 +222,8 @@ describe('a node whose apid has outlived machined', () => {
   it.each([error, `1 error occurred:\n\t* ${error}`, `error from node 10.0.0.2: ${error}`])(
     'is not responding, and the endpoint is fine: %#',
     (stderr) => {
-      const reader = { fan: 'proxied', parse: parseServices } as const;
-      const { reading } = attribute(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
+      const reader = { fanOut: 'proxied', parse: parseServices } as const;
+      const { reading } = attributeResponse(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
       expect(reading).toMatchObject({ endpointFailure: null, endpointAnswered: true });
       expect(reading.errors.get('10.0.0.2')).toMatchObject({ connection: true, answered: false });
     },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createLineSplitter } from '../../source/talosctl/lines.ts';
-import { readDuration } from '../../source/talosctl/parse/table.ts';
+import { parseGoDuration } from '../../source/talosctl/parse/table.ts';
 
 describe('lines', () => {
   it('are whole, however the pieces are cut', () => {
@@ -39,6 +39,6 @@ describe('a duration', () => {
     ['soon', null],
     ['5s ', null],
   ])('%s is %s ms', (text, ms) => {
-    expect(readDuration(text)).toBe(ms);
+    expect(parseGoDuration(text)).toBe(ms);
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { podWarningsSchema } from '../../source/kubernetes/list-warnings.ts';
-import { classify } from '../../source/talosctl/failures.ts';
-import { readErrorsCell } from '../../source/talosctl/parse/etcd.ts';
-import { noEventsRead, readEvents } from '../../source/talosctl/parse/events.ts';
-import { createHealthProgress } from '../../source/talosctl/parse/health.ts';
+import { classifyFailure } from '../../source/talosctl/failures.ts';
+import { parseErrorsCell } from '../../source/talosctl/parse/etcd.ts';
+import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
+import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';
 import { quoteOutput } from '../../source/talosctl/parse/not-understood.ts';
-import { readService, readServiceEvents } from '../../source/talosctl/parse/services.ts';
-import { readUpgradeLine } from '../../source/talosctl/parse/upgrade-lines.ts';
+import { parseServiceEventLines, parseServiceRow } from '../../source/talosctl/parse/services.ts';
+import { parseUpgradeLine } from '../../source/talosctl/parse/upgrade-lines.ts';
 import { parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
 
 /** An escape sequence splits the name, so the secret is only found after the cleaning. */
@@ -14,27 +14,27 @@ const message = 'pull "https://bob:hunter@r/v2?sig=hunter": 403; pass\x1b[0mword
 const node = '192.168.1.101';
 
 function healthSteps(text: string): unknown {
-  const progress = createHealthProgress();
+  const progress = createHealthProgressParser();
   progress.push(text);
   return progress.steps();
 }
 
 describe('a message loses its secrets where it is parsed', () => {
   it.each<[string, () => unknown]>([
-    ['a service', () => readService({ SERVICE: 'a', STATE: 'Failed', HEALTH: '?', 'LAST EVENT': message }, 0)],
-    ['the events of a service', () => readServiceEvents(`EVENTS   [Failed]: ${message} (1s ago)`, 0)],
+    ['a service', () => parseServiceRow({ SERVICE: 'a', STATE: 'Failed', HEALTH: '?', 'LAST EVENT': message }, 0)],
+    ['the events of a service', () => parseServiceEventLines(`EVENTS   [Failed]: ${message} (1s ago)`, 0)],
     [
       'an event of Talos',
       () =>
-        readEvents(
-          noEventsRead,
+        parseEventsChunk(
+          initialEventsParserState,
           `${node}   dc0epd1ksduesmerp3sg   talos/runtime/machine.ServiceStateEvent\n   kubelet   ${message}\n`,
         ),
     ],
     ['a health check', () => healthSteps(`waiting for etcd: ${message}\n\t* ${message}\n`)],
-    ['an error of etcd', () => readErrorsCell(message)],
-    ['an error of talosctl', () => classify(`rpc error: code = Unknown desc = ${message}`)],
-    ['the output of an upgrade', () => readUpgradeLine(`error: ${message}`)],
+    ['an error of etcd', () => parseErrorsCell(message)],
+    ['an error of talosctl', () => classifyFailure(`rpc error: code = Unknown desc = ${message}`)],
+    ['the output of an upgrade', () => parseUpgradeLine(`error: ${message}`)],
     ['output that is not understood', () => quoteOutput('as abcdef.hunter0123456789')],
     ['a log of the doctor', () => parseLogLines(`${node}: ${message}\n`, [node], () => true, 0).values.get(node)],
     [

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { omniRunner } from '../../source/talosctl/omni-runner.ts';
-import type { CallResult, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import { createOmniRunner } from '../../source/talosctl/omni-runner.ts';
+import type { CallResult, StreamCall, StreamResult } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
 const url = 'https://omni.example/authenticate?public-key-id=ab12&flow=cli';
@@ -17,7 +17,7 @@ function omni() {
   const streams: { say(text: string): void; end(exitCode: number): void }[] = [];
   const run = vi.fn(async (): Promise<CallResult> => answer({ stdout: 'services' }));
   const follow = ({ onErrors, signal }: StreamCall) =>
-    new Promise<StreamEnd>((resolve) => {
+    new Promise<StreamResult>((resolve) => {
       let stderr = '';
       const end = (exitCode: number) => resolve(answer({ stderr, exitCode }));
       signal.addEventListener('abort', () => end(1));
@@ -27,7 +27,7 @@ function omni() {
       };
       streams.push({ say, end });
     });
-  const runner = omniRunner({ run, follow, stop: async () => {} }, 0);
+  const runner = createOmniRunner({ run, follow, stop: async () => {} }, 0);
   const signedIn = async () => {
     const first = runner.run(call);
     streams.at(-1)?.end(0);

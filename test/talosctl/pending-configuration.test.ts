@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createClient } from '../../source/talosctl/client.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -13,7 +13,7 @@ const newer = (text: string): string =>
 
 async function pendingIn(...resources: readonly string[]) {
   const run = async () => answer({ stdout: resources.join('---\n') });
-  const client = createClient({ run } as never);
+  const client = createTalosClient({ run } as never);
   const { values } = await client.readSurvey('configuration', [node], { endpoint: node, timeoutMs: 1000 });
   expect(values.has(node)).toBe(true);
   return values.get(node)?.pending;

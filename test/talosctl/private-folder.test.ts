@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { inPrivateFolder } from '../../source/talosctl/private-file.ts';
+import { withPrivateFolder } from '../../source/talosctl/private-file.ts';
 
 let top = '';
 const before = process.env.XDG_RUNTIME_DIR;
@@ -20,7 +20,7 @@ afterEach(() => {
 
 describe('a private folder', () => {
   it('is for its user alone, and gone afterwards, also after an error', async () => {
-    const used = inPrivateFolder(async (folder) => {
+    const used = withPrivateFolder(async (folder) => {
       expect(folder.startsWith(top)).toBe(true);
       expect(statSync(folder).mode & 0o777).toBe(0o700);
       throw new Error('broken');

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
-import type { Runner } from '../../source/talosctl/runner.ts';
+import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
 
-const runners: Runner[] = [];
+const runners: TalosctlRunner[] = [];
 afterEach(async () => {
   await Promise.all(runners.splice(0).map((runner) => runner.stop()));
 });
@@ -13,7 +13,7 @@ afterEach(async () => {
 const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
 
 /** A stand-in for talosctl that does what the JavaScript says; `argv` holds its arguments. */
-function runnerOf(script: string): Runner {
+function runnerOf(script: string): TalosctlRunner {
   const program = {
     file: process.execPath,
     leadingArguments: ['--input-type=module', '-e', `const argv = process.argv.slice(1); ${script}`, '--'],

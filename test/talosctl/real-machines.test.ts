@@ -1,27 +1,27 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { assessNode } from '../../source/domain/health.ts';
 import type { FactName } from '../../source/domain/node.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import { createEventReader } from '../../source/talosctl/parse/events.ts';
-import { createHealthProgress } from '../../source/talosctl/parse/health.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import { createEventLineParser } from '../../source/talosctl/parse/events.ts';
+import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';
 import {
-  type Parser,
+  type OutputParser,
   parseContainers,
   parseEtcdMembers,
   parseEtcdStatus,
   parseImages,
   parseServices,
 } from '../../source/talosctl/parsers.ts';
-import type { Via } from '../../source/talosctl/reading.ts';
+import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
-import { parts, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { type PartRequest, partsByName } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { makeNode } from '../helpers/nodes.ts';
 import { questionOf, readRecordings, realScenarios } from '../helpers/recordings.ts';
 
 const [first, second, third, worker] = ['10.77.0.11', '10.77.0.12', '10.77.0.13', '10.77.0.14'] as const;
 const all = [first, second, third, worker];
-const via: Via = { endpoint: first, timeoutMs: 1000 };
+const via: RequestOptions = { endpoint: first, timeoutMs: 1000 };
 
 const readAt = Date.parse('2026-12-21T04:30:00Z');
 beforeEach(() => vi.useFakeTimers({ now: readAt, toFake: ['Date'] }));
@@ -34,7 +34,7 @@ afterEach(() => vi.useRealTimers());
  */
 function clientOf(scenario: string, others: Readonly<Record<string, Partial<CallResult>>> = {}) {
   const recordings = readRecordings('v1.13.3', scenario);
-  return createClient({
+  return createTalosClient({
     async run({ command, nodes }) {
       const other = Object.keys(others).find((start) => command.join(' ').startsWith(start));
       if (other !== undefined) return answer(others[other] ?? {});
@@ -68,7 +68,7 @@ describe('real machines', () => {
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'unimplemented', connection: false });
   });
 
-  it.each<WantedPart>([
+  it.each<PartRequest>([
     { part: 'addresses', words: [] },
     { part: 'routes', words: [] },
     { part: 'resolvers', words: [] },
@@ -119,13 +119,13 @@ describe('real machines', () => {
 
   it.each(['real-healthy', 'real-worker-without-power'])('send events: %s', (scenario) => {
     const stdout = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'events')?.stdout ?? '';
-    const events = createEventReader().push(stdout.split('\n'));
+    const events = createEventLineParser().push(stdout.split('\n'));
     const last = new Map(events.map(({ node, kind, subject, message }) => [node, { kind, subject, message }]));
     expect([...last].toSorted()).toMatchSnapshot();
   });
 
   it.each(['real-healthy', 'real-no-quorum'])('go through the checks of `talosctl health`: %s', (scenario) => {
-    const progress = createHealthProgress();
+    const progress = createHealthProgressParser();
     const reported = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health');
     progress.push(reported?.stderr ?? '');
     const steps = progress.steps();
@@ -194,7 +194,7 @@ describe('real machines with troubles', () => {
     expect(values.get(first)).toMatchObject({ memberId: '47ff0165cf69a92c', alarms });
   });
 
-  it.each<WantedPart>([
+  it.each<PartRequest>([
     { part: 'diagnostics', words: [] },
     { part: 'nameServers', words: [] },
   ])('tell $part', async (part) => {
@@ -209,8 +209,8 @@ describe('every real recording of a command that is read', () => {
     questionOf(command)
       .key.replace(/ --tail=\d+/, '')
       .replace(/^logs \w+/, 'logs');
-  const parsers: readonly (readonly [string, Parser<unknown>])[] = [
-    ...Object.values(parts).flatMap((part) => {
+  const parsers: readonly (readonly [string, OutputParser<unknown>])[] = [
+    ...Object.values(partsByName).flatMap((part) => {
       const readers = part.kind === 'read' ? ['etcd', 'kubelet'].map((word) => part.reader([word])) : [];
       return readers.map(({ command, parse }) => [keyOf(command), parse] as const);
     }),

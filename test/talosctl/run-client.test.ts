@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { createClient } from '../../source/talosctl/client.ts';
-import type { Via } from '../../source/talosctl/reading.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
-const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
+const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 
 /** What one call answers so, and nothing else is called. */
 function clientThat(text: string, answered: CallResult) {
-  return createClient(expectCalls([[`${text} -n ${ryzen} -e 127.0.0.1`, answered]]));
+  return createTalosClient(expectCalls([[`${text} -n ${ryzen} -e 127.0.0.1`, answered]]));
 }
 
 const recorded = (version: string, scenario: string, word: string): CallResult => {
@@ -21,7 +21,7 @@ const recorded = (version: string, scenario: string, word: string): CallResult =
 
 describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version) => {
   it('give the boot id', async () => {
-    const reading = await createClient(replayRunner(`${version}/healthy`)).readBootId(ryzen, via);
+    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).readBootId(ryzen, via);
     expect(reading.values.get(ryzen)).toMatch(/^[0-9a-f]{8}-[0-9a-f-]{27}$/);
   });
 

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { type LocalProgram, runProgram } from '../../source/talosctl/child.ts';
+import { type LocalProgram, runLocalProgram } from '../../source/talosctl/child.ts';
 
 const run = (parts: Partial<LocalProgram>) =>
-  runProgram({
+  runLocalProgram({
     file: '/bin/sh',
     arguments: [],
     folder: tmpdir(),

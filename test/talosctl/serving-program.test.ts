@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
-import type { Runner } from '../../source/talosctl/runner.ts';
-import { openServingProgram } from '../../source/talosctl/serving-program.ts';
+import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
+import { openProgramServer } from '../../source/talosctl/serving-program.ts';
 
 /** `config info` tells its pid, `config contexts` never ends, `version` takes the whole process along. */
 const server = `process.on('message', ([call, args]) => {
@@ -17,8 +17,8 @@ const target = { endpoint: null, nodes: [], timeoutMs: 60_000 };
 let stop = (): void => {};
 afterEach(() => stop());
 
-function openRunner(): Runner {
-  const serving = openServingProgram(program);
+function openRunner(): TalosctlRunner {
+  const serving = openProgramServer(program);
   stop = serving.stop;
   return createProcessRunner({ ...program, start: serving.start }, { talosconfig: '/t', context: 'c' });
 }

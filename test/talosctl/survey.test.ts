@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { SurveyFact } from '../../source/domain/preflight/survey.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import { readProgramVersion } from '../../source/talosctl/program-version.ts';
-import type { Via } from '../../source/talosctl/reading.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import { readTalosctlVersion } from '../../source/talosctl/program-version.ts';
+import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const all = [ryzen, intel, m1mac];
-const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
+const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 const facts: readonly SurveyFact[] = [
   'security',
   'configuration',
@@ -27,7 +27,7 @@ const denied = answer({
 });
 
 describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version) => {
-  const client = createClient(replayRunner(`${version}/healthy`));
+  const client = createTalosClient(replayRunner(`${version}/healthy`));
 
   it.each(facts)('give %s of every node', async (fact) => {
     const reading = await client.readSurvey(fact, all, via);
@@ -42,7 +42,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
   });
 
   it('keep the good nodes when one is down', async () => {
-    const away = createClient(replayRunner(`${version}/node-down`));
+    const away = createTalosClient(replayRunner(`${version}/node-down`));
     for (const fact of ['security', 'ephemeral', 'systemImages'] as const) {
       const reading = await away.readSurvey(fact, all, via);
       expect([...reading.values.keys()], fact).toEqual([ryzen, intel]);
@@ -53,13 +53,13 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
   it('give the version of talosctl', async () => {
     const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv.includes('--client'))?.stdout;
     const runner = expectCalls([['version --client -n  -e null', answer({ stdout: stdout ?? '' })]]);
-    expect(await readProgramVersion(runner, new AbortController().signal)).toEqual({ version });
+    expect(await readTalosctlVersion(runner, new AbortController().signal)).toEqual({ version });
   });
 });
 
 describe('the kernel command line', () => {
   it('is a resource of a newer Talos', async () => {
-    const reading = await createClient(replayRunner('v1.13.3/healthy')).readSurvey('kernelArguments', all, via);
+    const reading = await createTalosClient(replayRunner('v1.13.3/healthy')).readSurvey('kernelArguments', all, via);
     expect(reading.values.get(m1mac)?.slice(0, 2)).toEqual(['talos.platform=metal', 'console=tty0']);
   });
 
@@ -69,7 +69,7 @@ describe('the kernel command line', () => {
       [`read /proc/cmdline -n ${ryzen} -e 127.0.0.1`, answer({ stdout: 'talos.platform=metal  talos.board=x\n' })],
       [`read /proc/cmdline -n ${intel} -e 127.0.0.1`, denied],
     ]);
-    const reading = await createClient(runner).readSurvey('kernelArguments', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).readSurvey('kernelArguments', [ryzen, intel], via);
     runner.verify();
     expect(reading.values.get(ryzen)).toEqual(['talos.platform=metal', 'talos.board=x']);
     expect(reading.errors.get(intel)?.kind).toBe('permission');
@@ -83,7 +83,7 @@ describe('what a Talos is too old for', () => {
       [`get discoveredvolumes -o json -n ${ryzen} -e 127.0.0.1`, notRegistered],
       [`get securitystate -o json -n ${ryzen} -e 127.0.0.1`, notRegistered],
     ]);
-    const client = createClient(runner);
+    const client = createTalosClient(runner);
     expect((await client.readSurvey('factory', [ryzen], via)).values.get(ryzen)).toBeNull();
     expect((await client.readSurvey('bootVolumes', [ryzen], via)).values.get(ryzen)).toEqual([]);
     const security = await client.readSurvey('security', [ryzen], via);
@@ -94,7 +94,7 @@ describe('what a Talos is too old for', () => {
   it('is not known where it is talosctl that is too old', async () => {
     const tooOld = answer({ exitCode: 1, stderr: 'unknown command "get" for "talosctl"\n' });
     const runner = expectCalls([[`get imagefactoryschematics -o json -n ${ryzen} -e 127.0.0.1`, tooOld]]);
-    const reading = await createClient(runner).readSurvey('factory', [ryzen], via);
+    const reading = await createTalosClient(runner).readSurvey('factory', [ryzen], via);
     expect(reading.errors.get(ryzen)?.kind).toBe('unimplemented');
   });
 });
@@ -102,7 +102,7 @@ describe('what a Talos is too old for', () => {
 describe('the tables', () => {
   const read = async (fact: 'systemImages' | 'ephemeral', stdout: string) => {
     const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
-    return createClient(runner).readSurvey(fact, [ryzen], via);
+    return createTalosClient(runner).readSurvey(fact, [ryzen], via);
   };
   const mounts = 'NODE            FILESYSTEM       SIZE(GB)   USED(GB)   AVAILABLE(GB)   PERCENT USED   MOUNTED ON\n';
 
@@ -137,7 +137,7 @@ describe('the kubeconfig', () => {
       [`kubeconfig --merge=false --force - -n ${ryzen} -e 127.0.0.1`, answer({ stdout: text })],
       [`kubeconfig --merge=false --force - -n ${ryzen} -e 127.0.0.1`, denied],
     ]);
-    const client = createClient(runner);
+    const client = createTalosClient(runner);
     const { values } = await client.readKubeconfig(ryzen, 'standard output', via);
     expect(values.get(ryzen)).toBe(text);
     const { errors } = await client.readKubeconfig(ryzen, 'standard output', via);
@@ -150,7 +150,7 @@ describe('the kubeconfig', () => {
       [call, answer({ file: text })],
       [call, answer({ file: '' })],
     ]);
-    const client = createClient(runner);
+    const client = createTalosClient(runner);
     expect((await client.readKubeconfig(ryzen, 'file', via)).values.get(ryzen)).toBe(text);
     expect((await client.readKubeconfig(ryzen, 'file', via)).errors.get(ryzen)?.kind).toBe('parse');
   });
@@ -161,7 +161,7 @@ describe('a machine configuration that breaks off', () => {
     `node: ${node}\nspec: |\n    machine: {install: {image: ghcr.io/acme/installer:v1.13.1}}\n    cluster:\n        controlPlane: {endpoint: "https://192.168.1.100:6443"}\n`;
   const printed = `${whole(ryzen)}---\n${whole(intel)}`;
   const read = (parts: Parameters<typeof answer>[0]) =>
-    createClient({ ...expectCalls([]), run: async () => answer(parts) }).readSurvey(
+    createTalosClient({ ...expectCalls([]), run: async () => answer(parts) }).readSurvey(
       'configuration',
       [ryzen, intel],
       via,
@@ -182,7 +182,7 @@ describe('a machine configuration that breaks off', () => {
 
   it('nor is a kernel command line, or a kubeconfig', async () => {
     const run = async () => answer({ stdout: 'talos.platform=me', file: 'kind: Con', exitCode: 1 });
-    const client = createClient({
+    const client = createTalosClient({
       ...expectCalls([]),
       run: async (call) => (call.command[0] === 'get' ? notRegistered : run()),
     });
@@ -213,7 +213,7 @@ describe('pulling an image', () => {
       [call, failed],
       [call, answer({ exitCode: 1 })],
     ]);
-    const client = createClient(runner);
+    const client = createTalosClient(runner);
     expect((await client.pullImage(ryzen, image, via)).values.get(ryzen)).toBe(true);
     expect((await client.pullImage(ryzen, image, via)).errors.get(ryzen)?.message).toContain('not found');
     expect((await client.pullImage(ryzen, image, via)).values.size).toBe(0);
@@ -222,12 +222,12 @@ describe('pulling an image', () => {
   it('is done of a registry that is an address', async () => {
     const name = '[fd00::1]:5000/talos/installer:v1.13.9';
     const runner = expectCalls([[`image pull --namespace system ${name} -n ${ryzen} -e 127.0.0.1`, answer({})]]);
-    expect((await createClient(runner).pullImage(ryzen, name, via)).values.get(ryzen)).toBe(true);
+    expect((await createTalosClient(runner).pullImage(ryzen, name, via)).values.get(ryzen)).toBe(true);
   });
 
   it.each(['--insecure', '-n=other', 'a b', '', 'a\nb', '$(x)'])('never comes to be for %j', async (name) => {
     const runner = expectCalls([]);
-    const { errors } = await createClient(runner).pullImage(ryzen, name, via);
+    const { errors } = await createTalosClient(runner).pullImage(ryzen, name, via);
     expect(errors.get(ryzen)?.kind).toBe('configuration');
     runner.verify();
   });
@@ -235,7 +235,7 @@ describe('pulling an image', () => {
 
 describe('a talosctl program', () => {
   const ask = (parts: Parameters<typeof answer>[0]) =>
-    readProgramVersion({ ...expectCalls([]), run: async () => answer(parts) }, new AbortController().signal);
+    readTalosctlVersion({ ...expectCalls([]), run: async () => answer(parts) }, new AbortController().signal);
 
   it('that does not tell its version, or is none, is told apart', async () => {
     const message = 'it prints no version';

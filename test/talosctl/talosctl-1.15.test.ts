@@ -1,17 +1,17 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { createRunnerThere } from '../../source/jump/runner-there.ts';
-import { workerLine } from '../../source/jump/scripts.ts';
-import { createWorkers } from '../../source/jump/workers.ts';
-import { createClient } from '../../source/talosctl/client.ts';
-import { readErrors } from '../../source/talosctl/failures.ts';
+import { createRemoteRunner } from '../../source/jump/runner-there.ts';
+import { workerCommand } from '../../source/jump/scripts.ts';
+import { createWorkerPool } from '../../source/jump/workers.ts';
+import { createTalosClient } from '../../source/talosctl/client.ts';
+import { parseErrorReport } from '../../source/talosctl/failures.ts';
 import { parseResourceTable } from '../../source/talosctl/parse/any-resource.ts';
-import { createEventReader } from '../../source/talosctl/parse/events.ts';
-import { parseFolder } from '../../source/talosctl/parse/files.ts';
-import { unescapedCell } from '../../source/talosctl/parse/table.ts';
-import { type Parser, parseServices } from '../../source/talosctl/parsers.ts';
+import { createEventLineParser } from '../../source/talosctl/parse/events.ts';
+import { parseFolderListing } from '../../source/talosctl/parse/files.ts';
+import { unescapeCell } from '../../source/talosctl/parse/table.ts';
+import { type OutputParser, parseServices } from '../../source/talosctl/parsers.ts';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
-import { namingKubernetes } from '../../source/talosctl/program-version.ts';
+import { withNamespaceFlagSupport } from '../../source/talosctl/program-version.ts';
 import { serviceParts } from '../../source/talosctl/tabs/parts.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
@@ -30,10 +30,10 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     // Text of the node: nothing that can be printed is escaped.
     [String.raw`dev-disk-by\x2dlabel C:\users`, String.raw`dev-disk-by\x2dlabel C:\users`],
   ])('%s is what the node sent', (cell, sent) => {
-    expect(unescapedCell(cell)).toBe(sent);
+    expect(unescapeCell(cell)).toBe(sent);
   });
 
-  const read = <T>(parse: Parser<T>, text: string) => parse(text, [node], () => true, now).values.get(node);
+  const read = <T>(parse: OutputParser<T>, text: string) => parse(text, [node], () => true, now).values.get(node);
 
   it('is the same text as before, in every table', () => {
     const services = (message: string) =>
@@ -45,12 +45,12 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     expect(read(parseResourceTable, table)?.rows).toEqual([['k8s', 'Pod', 'ab', '1']]);
     const folder = (name: string) =>
       `NODE            MODE         UID   GID   SIZE(B)   LASTMOD           NAME\n${node}   -rw-r--r--   0     0     3         Dec 18 01:33:30   ${name}\n`;
-    expect(read(parseFolder, folder('a\\x0ab'))).toEqual(read(parseFolder, folder('a\nb')));
+    expect(read(parseFolderListing, folder('a\\x0ab'))).toEqual(read(parseFolderListing, folder('a\nb')));
   });
 
   it('is the same text as before, in events', () => {
     const events = (message: string) =>
-      createEventReader()
+      createEventLineParser()
         .push(
           `${node}   dckakcir7svs73eqgm7g   talos/runtime/machine.ServiceStateEvent\n                 etcd      FAILED: ${message}`.split(
             '\n',
@@ -79,8 +79,8 @@ describe('any talosctl is asked to print what the node sent', () => {
   });
 
   it('on a jump host', async () => {
-    const workers = createWorkers(() => spawn('sh', ['-c', workerLine], { detached: true }), 1);
-    const runner = createRunnerThere(workers, ({ command }) => command);
+    const workers = createWorkerPool(() => spawn('sh', ['-c', workerCommand], { detached: true }), 1);
+    const runner = createRemoteRunner(workers, ({ command }) => command);
     expect((await runner.run({ ...call, command: environment })).stdout).toBe('true\n');
     workers.close();
   });
@@ -94,7 +94,7 @@ describe('the containers of Kubernetes', () => {
 
   it.each(['v1.6.4', 'v1.14.8', 'v1.15.0-alpha.0'])('are named by -k for talosctl %s', async (tag) => {
     const runner = expectCalls([version(tag), ...commands.map((words) => [asked(words), answer({})] as const)]);
-    const named = namingKubernetes(runner);
+    const named = withNamespaceFlagSupport(runner);
     for (const words of commands) await named.run({ ...call, command: words.split(' ') });
     runner.verify();
   });
@@ -104,29 +104,29 @@ describe('the containers of Kubernetes', () => {
       version(tag),
       ...commands.map((words) => [asked(words.replace('-k', '--namespace cri')), answer({})] as const),
     ]);
-    const named = namingKubernetes(runner);
+    const named = withNamespaceFlagSupport(runner);
     for (const words of commands) await named.run({ ...call, command: words.split(' ') });
     runner.verify();
   });
 
   it('are named so by whatever the client reads', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);
-    await createClient(runner).readPart({ part: 'pods', words: [] }, [node], call);
+    await createTalosClient(runner).readPart({ part: 'pods', words: [] }, [node], call);
     runner.verify();
   });
 
   it('are named by -k for a build that does not tell its version: its warning is no error', async () => {
     const runner = expectCalls([version('dev'), [asked('stats -k'), answer({})]]);
-    await namingKubernetes(runner).run({ ...call, command: ['stats', '-k'] });
+    await withNamespaceFlagSupport(runner).run({ ...call, command: ['stats', '-k'] });
     runner.verify();
     const warning = 'Flag --kubernetes has been deprecated, use --namespace cri instead\n';
-    expect(readErrors(warning)).toMatchObject({ unnamed: [], byNode: new Map() });
+    expect(parseErrorReport(warning)).toMatchObject({ unnamed: [], byNode: new Map() });
   });
 });
 
 it('images of a Talos before 1.13 need a talosctl of its version', () => {
   const refused = `error from node ${node}: rpc error: code = Unimplemented desc = unknown service machine.ImageService\n`;
-  const failure = readErrors(refused).byNode.get(node);
+  const failure = parseErrorReport(refused).byNode.get(node);
   expect(failure).toMatchObject({ kind: 'unimplemented', connection: false });
   expect(failure?.hint).toContain('too old or too new for this talosctl: set one that matches');
 });

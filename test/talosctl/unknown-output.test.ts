@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { FactName } from '../../source/domain/node.ts';
 import type { SurveyFact } from '../../source/domain/preflight/survey.ts';
-import { type Client, createClient } from '../../source/talosctl/client.ts';
-import { noWatchRead, readWatch } from '../../source/talosctl/parse/any-resource.ts';
-import { noEventsRead, readEvents } from '../../source/talosctl/parse/events.ts';
+import { createTalosClient, type TalosClient } from '../../source/talosctl/client.ts';
+import { initialWatchParserState, parseWatchChunk } from '../../source/talosctl/parse/any-resource.ts';
+import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
 import type { Reading } from '../../source/talosctl/reading.ts';
-import { getPart, type PartName, parts } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName, partsByName } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const node = '10.77.0.11';
 const via = { endpoint: node, timeoutMs: 1000 };
-type Read = (client: Client) => Promise<Reading<unknown>>;
+type Read = (client: TalosClient) => Promise<Reading<unknown>>;
 
-const printing = (stdout: string): Client =>
-  createClient({
+const printing = (stdout: string): TalosClient =>
+  createTalosClient({
     run: async () => answer({ stdout }),
     follow: async () => answer({}),
     stop: async () => {},
@@ -56,12 +56,12 @@ const each = <Name extends string>(all: Record<Name, unknown>, read: (name: Name
 const reads: readonly (readonly [string, Read])[] = [
   ...each(facts, (fact) => (client) => client.readFact(fact, [node], via)),
   ...each(surveys, (fact) => (client) => client.readSurvey(fact, [node], via)),
-  ...each(parts, (part) => (client) => client.readPart({ part, words: ['word'] }, [node], via)).filter(
+  ...each(partsByName, (part) => (client) => client.readPart({ part, words: ['word'] }, [node], via)).filter(
     ([part]) => getPart(part).kind !== 'stream' && !freeText.includes(part),
   ),
   ...(
     ['readMembers', 'readEtcdMembers', 'readClusterName', 'readClusterId', 'readContainers', 'readBootId'] as const
-  ).map((name) => [name, (client: Client) => client[name](node, via)] as const),
+  ).map((name) => [name, (client: TalosClient) => client[name](node, via)] as const),
   ['readConfigurations', (client) => client.readConfigurations([node], via)],
 ];
 
@@ -79,8 +79,10 @@ describe.each(Object.entries(unknownOutputs))('unknown %s with exit code 0', (_,
   });
 
   it('is reported by the streams', () => {
-    expect(readEvents(noEventsRead, stdout).notUnderstood).toBe(`"${stdout.split('\n', 1)[0]?.replace(/ +/g, ' ')}"`);
-    expect(readWatch(noWatchRead, stdout).hasGaps).toBe(true);
+    expect(parseEventsChunk(initialEventsParserState, stdout).notUnderstood).toBe(
+      `"${stdout.split('\n', 1)[0]?.replace(/ +/g, ' ')}"`,
+    );
+    expect(parseWatchChunk(initialWatchParserState, stdout).hasGaps).toBe(true);
   });
 });
 

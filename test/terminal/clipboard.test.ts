@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clipboardSequence } from '../../source/terminal/clipboard.ts';
+import { buildClipboardSequence } from '../../source/terminal/clipboard.ts';
 
 const text = 'etcd: 1 → 2\nready';
 const plain = `\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`;
@@ -15,14 +15,14 @@ function throughScreen(sequence: string): { readonly pieces: readonly string[]; 
 
 describe('OSC 52', () => {
   it.each(['xterm-256color', 'xterm-kitty', 'alacritty', 'foot', 'vte-256color'])('in %s', (TERM) => {
-    expect(clipboardSequence(text, { TERM })).toEqual({
+    expect(buildClipboardSequence(text, { TERM })).toEqual({
       sequence: plain,
       note: 'to the clipboard',
     });
   });
 
   it('holds nothing of the text that a terminal could obey', () => {
-    const { sequence } = clipboardSequence('\x07\x1b\\\x1b]0;title\x07\x9c', { TERM: 'xterm' });
+    const { sequence } = buildClipboardSequence('\x07\x1b\\\x1b]0;title\x07\x9c', { TERM: 'xterm' });
     expect(sequence).toMatch(/^\x1b\]52;c;[A-Za-z0-9+/]+=*\x07$/);
   });
 
@@ -31,7 +31,7 @@ describe('OSC 52', () => {
     { TERM: 'screen-256color', TMUX: '/tmp/tmux-0/default,1,0' },
     { TERM: 'tmux', TMUX: '/tmp/tmux-0/default,1,0', STY: '1.pts' },
   ])('for tmux as it is: %j', (environment) => {
-    const { sequence, note } = clipboardSequence(text, environment);
+    const { sequence, note } = buildClipboardSequence(text, environment);
     expect(sequence).toBe(plain);
     expect(note).toContain('`set -g set-clipboard on`');
   });
@@ -40,28 +40,28 @@ describe('OSC 52', () => {
     'through GNU screen, in pieces that each of its versions takes: %j',
     (environment) => {
       const long = 'a line of a log\n'.repeat(3000);
-      const { sequence, note } = clipboardSequence(long, environment);
+      const { sequence, note } = buildClipboardSequence(long, environment);
       const { pieces, rest } = throughScreen(sequence ?? '');
       expect(rest).toBe('');
       expect(pieces.length).toBeGreaterThan(200);
       expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(256);
-      expect(pieces.join('')).toBe(clipboardSequence(long, { TERM: 'xterm' }).sequence);
+      expect(pieces.join('')).toBe(buildClipboardSequence(long, { TERM: 'xterm' }).sequence);
       expect(note).toContain('GNU screen');
       expect(note?.includes('TERM=tmux')).toBe(!('STY' in environment));
     },
   );
 
   it('up to 74,994 bytes of base64, and no more', () => {
-    const max = clipboardSequence('é'.repeat(28_122), { TERM: 'xterm' });
+    const max = buildClipboardSequence('é'.repeat(28_122), { TERM: 'xterm' });
     expect(max.sequence).toHaveLength(74_992 + '\x1b]52;c;\x07'.length);
-    expect(clipboardSequence(`${'é'.repeat(28_122)}a`, { TERM: 'xterm' })).toEqual({
+    expect(buildClipboardSequence(`${'é'.repeat(28_122)}a`, { TERM: 'xterm' })).toEqual({
       sequence: null,
       note: 'too long for the clipboard of a terminal (over 56 kB)',
     });
   });
 
   it.each(['linux', 'linux-16color', 'dumb', 'vt100', 'vt220', ''])('not where TERM is %j', (TERM) => {
-    expect(clipboardSequence(text, { TERM })).toEqual({
+    expect(buildClipboardSequence(text, { TERM })).toEqual({
       sequence: null,
       note: `this terminal has no clipboard (TERM=${TERM})`,
     });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createCommitGate } from '../../source/terminal/commit-gate.ts';
+import { createThrottledStore } from '../../source/terminal/commit-gate.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -17,7 +17,7 @@ it('shows the newest state at once when it is hurried', () => {
     return () => {};
   };
   const options = { isOpen: () => true, onceOpen() {}, minimumIntervalMs: () => 5000 };
-  const gate = createCommitGate({ getState: () => state, subscribe }, options);
+  const gate = createThrottledStore({ getState: () => state, subscribe }, options);
   for (state of [1, 2]) changed();
   expect(gate.getState()).toBe(1);
   gate.hurry();
@@ -31,7 +31,7 @@ function setUp() {
   let open = true;
   let waiting: (() => void)[] = [];
   const onceOpen = vi.fn((callback: () => void) => waiting.push(callback));
-  const gate = createCommitGate(
+  const gate = createThrottledStore(
     {
       getState: () => state,
       subscribe: (listener) => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notificationSequence } from '../../source/terminal/notification.ts';
+import { buildNotificationSequence } from '../../source/terminal/notification.ts';
 
 const text = 'Talos homelab: unhealthy: intel; healthy again: ryzen';
 
@@ -11,29 +11,29 @@ describe('a desktop notification', () => {
     ['\x1b]777;notify;talos-tui;Talos homelab: x\x07', { TERM: 'xterm-256color' }],
     ['\x1b]777;notify;talos-tui;Talos homelab: x\x07', { TERM: 'foot' }],
   ])('is %j in %j', (sequence, environment) => {
-    expect(notificationSequence('Talos homelab: x', 'auto', environment)).toBe(sequence);
+    expect(buildNotificationSequence('Talos homelab: x', 'auto', environment)).toBe(sequence);
   });
 
   it('is the chosen one, whatever the terminal', () => {
-    expect(notificationSequence(text, 'osc9', { TERM: 'xterm-kitty' })).toBe(`\x1b]9;${text}\x07`);
+    expect(buildNotificationSequence(text, 'osc9', { TERM: 'xterm-kitty' })).toBe(`\x1b]9;${text}\x07`);
   });
 
   it('has no semicolon where that separates fields', () => {
-    expect(notificationSequence(text, 'osc777', { TERM: 'xterm' })?.split(';')).toHaveLength(4);
+    expect(buildNotificationSequence(text, 'osc777', { TERM: 'xterm' })?.split(';')).toHaveLength(4);
   });
 
   it('passes through tmux and GNU screen', () => {
     const tmux = { TERM: 'tmux-256color', TMUX: '/tmp/tmux-0/default,1,0' };
-    expect(notificationSequence('x', 'osc9', tmux)).toBe('\x1bPtmux;\x1b\x1b]9;x\x07\x1b\\');
-    expect(notificationSequence('x', 'osc9', { TERM: 'screen' })).toBe('\x1bP\x1b]9;x\x07\x1b\\');
+    expect(buildNotificationSequence('x', 'osc9', tmux)).toBe('\x1bPtmux;\x1b\x1b]9;x\x07\x1b\\');
+    expect(buildNotificationSequence('x', 'osc9', { TERM: 'screen' })).toBe('\x1bP\x1b]9;x\x07\x1b\\');
   });
 
   it.each(['linux', 'vt220', 'dumb', ''])('does not exist where TERM is %j', (TERM) => {
-    expect(notificationSequence(text, 'osc9', { TERM })).toBeNull();
+    expect(buildNotificationSequence(text, 'osc9', { TERM })).toBeNull();
   });
 
   it('holds nothing of the text that a terminal could obey', () => {
-    const sequence = notificationSequence('a\x07\x1b]0;title\x07\x9c', 'osc9', { TERM: 'xterm' });
+    const sequence = buildNotificationSequence('a\x07\x1b]0;title\x07\x9c', 'osc9', { TERM: 'xterm' });
     expect(sequence).toMatch(/^\x1b\]9;[^\x00-\x1f\x7f-\x9f]*\x07$/);
   });
 });

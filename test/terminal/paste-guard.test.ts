@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import type { ReadStream } from 'node:tty';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { guardPaste } from '../../source/terminal/paste-guard.ts';
+import { guardUnterminatedPaste } from '../../source/terminal/paste-guard.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => vi.useRealTimers());
@@ -10,7 +10,7 @@ afterEach(() => vi.useRealTimers());
 function open() {
   const stdin = new PassThrough() as unknown as ReadStream & PassThrough;
   stdin.setEncoding('utf8');
-  const guard = guardPaste(stdin);
+  const guard = guardUnterminatedPaste(stdin);
   let got = '';
   stdin.on('readable', () => {
     for (let piece = stdin.read(); piece !== null; piece = stdin.read()) got += piece;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { backgroundQuestion, createQuestions } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery, createTerminalQueries } from '../../source/terminal/questions.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -18,15 +18,15 @@ describe('what is asked', () => {
     ['tmux-256color', status],
     ['', status],
   ])('of TERM=%s', (name, expected) => {
-    expect(createQuestions({ TERM: name }).next()).toBe(expected);
+    expect(createTerminalQueries({ TERM: name }).next()).toBe(expected);
   });
 
   it('of a tmux by another name', () => {
-    expect(createQuestions({ TERM: 'xterm-256color', TMUX: '/tmp/tmux-0/default,1,0' }).next()).toBe(status);
+    expect(createTerminalQueries({ TERM: 'xterm-256color', TMUX: '/tmp/tmux-0/default,1,0' }).next()).toBe(status);
   });
 
   it('comes again after a while, when the last was answered', () => {
-    const questions = createQuestions({ TERM: 'linux' });
+    const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
     vi.advanceTimersByTime(10_000);
     expect(questions.next()).toBe('');
@@ -46,11 +46,11 @@ describe('the question at the start', () => {
     ['vt220', false],
     ['', false],
   ])('is for the background of TERM=%s: %s', (name, isAsked) => {
-    expect(createQuestions({ TERM: name }).atStart()).toBe(isAsked ? backgroundQuestion + status : '');
+    expect(createTerminalQueries({ TERM: name }).atStart()).toBe(isAsked ? backgroundColourQuery + status : '');
   });
 
   it('says nothing about the distance of the terminal, and the next question can follow at once', () => {
-    const questions = createQuestions({ TERM: 'xterm' });
+    const questions = createTerminalQueries({ TERM: 'xterm' });
     questions.atStart();
     expect(questions.next()).toBe('');
     vi.advanceTimersByTime(400);
@@ -62,7 +62,7 @@ describe('the question at the start', () => {
 
 describe('an answer', () => {
   it('tells how far away the terminal is; one that was late alone does not count', () => {
-    const questions = createQuestions({ TERM: 'linux' });
+    const questions = createTerminalQueries({ TERM: 'linux' });
     const ask = (ms: number): number => {
       vi.advanceTimersByTime(10_000);
       questions.next();
@@ -83,13 +83,13 @@ describe('silence', () => {
   };
 
   it('begins when the last question is answered, and asks nothing until it ends', async () => {
-    const questions = createQuestions({ TERM: 'linux' });
+    const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
     questions.last();
-    const silent = questions.fallSilent();
+    const silent = questions.pauseQueries();
     questions.answered();
     expect(await settled(silent, 10)).toBe(false);
-    expect(questions.areOpen()).toBe(true);
+    expect(questions.hasPendingQueries()).toBe(true);
     questions.answered();
     expect(await settled(silent, 0)).toBe(true);
     vi.advanceTimersByTime(10_000);
@@ -99,12 +99,12 @@ describe('silence', () => {
   });
 
   it('does not wait for ever: longer for a terminal that has answered before', async () => {
-    const questions = createQuestions({ TERM: 'linux' });
+    const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
-    expect(await settled(questions.fallSilent(), 1000)).toBe(true);
+    expect(await settled(questions.pauseQueries(), 1000)).toBe(true);
     questions.answered();
     questions.last();
-    const silent = questions.fallSilent();
+    const silent = questions.pauseQueries();
     expect(await settled(silent, 2500)).toBe(false);
     expect(await settled(silent, 1000)).toBe(true);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createReportReader } from '../../source/terminal/input.ts';
+import { createReportFilter } from '../../source/terminal/input.ts';
 import type { MouseEvent } from '../../source/terminal/mouse.ts';
 
 /** @returns what is left for the keys of each piece, and what was reported */
@@ -7,7 +7,7 @@ function read(pieces: readonly string[]) {
   const colours: string[] = [];
   const events: MouseEvent[] = [];
   const answers: string[] = [];
-  const reader = createReportReader({
+  const reader = createReportFilter({
     background: (colour) => colours.push(colour),
     mouse: (event) => events.push(event),
     focus: (hasFocus) => answers.push(hasFocus ? 'focus' : 'blur'),

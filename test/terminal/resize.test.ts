@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { onResized } from '../../source/terminal/output.ts';
+import { watchResize } from '../../source/terminal/output.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -14,7 +14,7 @@ describe('onResized', () => {
   it('tells of every change, and once when the size stands still', () => {
     const callback = vi.fn();
     const changed = vi.fn();
-    const stop = onResized(changed, callback);
+    const stop = watchResize(changed, callback);
     for (let step = 0; step < 5; step++) {
       resize();
       vi.advanceTimersByTime(50);
@@ -32,7 +32,7 @@ describe('onResized', () => {
   it('does not, once it is stopped', () => {
     const callback = vi.fn();
     const before = process.listenerCount('SIGWINCH');
-    const stop = onResized(() => {}, callback);
+    const stop = watchResize(() => {}, callback);
     resize();
     stop();
     resize();

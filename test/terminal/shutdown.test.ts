@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Reason } from '../../source/terminal/shutdown.ts';
+import type { ShutdownReason } from '../../source/terminal/shutdown.ts';
 import { createShutdown } from '../../source/terminal/shutdown.ts';
 
 beforeEach(() => {
@@ -34,7 +34,7 @@ function setUp({ debug = false, reads = (): boolean => true } = {}) {
   return { shutdown, process, events, exits, printed, cleanUp, settle };
 }
 
-const quit: Reason = { kind: 'quit', exitCode: 0, message: null };
+const quit: ShutdownReason = { kind: 'quit', exitCode: 0, message: null };
 const never = () => new Promise<void>(() => {});
 
 describe('clean-up', () => {
@@ -53,7 +53,7 @@ describe('clean-up', () => {
   it('of a part runs when the part ends, and not again', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('screen', 'terminal');
-    const end = shutdown.beginPart();
+    const end = shutdown.startScope();
     cleanUp('processes', 'processes of the part');
     cleanUp('screen', 'screen of the part');
     await end();
@@ -67,7 +67,7 @@ describe('clean-up', () => {
   it('waits for a part that is ending', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('files', 'files');
-    const end = shutdown.beginPart();
+    const end = shutdown.startScope();
     const { promise, resolve } = Promise.withResolvers<void>();
     cleanUp('processes', 'processes of the part', () => promise);
     void end();
@@ -142,7 +142,7 @@ describe('clean-up', () => {
     expect(printed).toEqual([['bye', true]]);
   });
 
-  it.each<Reason>([quit, { kind: 'signal', signal: 'SIGTERM' }])(
+  it.each<ShutdownReason>([quit, { kind: 'signal', signal: 'SIGTERM' }])(
     'ends without the terminal in the end ($kind)',
     async (reason) => {
       const { shutdown, exits, cleanUp, settle } = setUp({ reads: () => false });
@@ -165,7 +165,7 @@ describe('clean-up', () => {
 });
 
 describe('exit codes', () => {
-  it.each<[string, Reason, number]>([
+  it.each<[string, ShutdownReason, number]>([
     ['quit', { kind: 'quit', exitCode: 1, message: null }, 1],
     ['SIGHUP', { kind: 'signal', signal: 'SIGHUP' }, 129],
     ['SIGINT', { kind: 'signal', signal: 'SIGINT' }, 130],
@@ -319,7 +319,7 @@ describe('messages', () => {
     expect(text).toContain('While exiting: Error: a late one');
   });
 
-  it.each<[string, Reason, 'screen' | 'output' | null]>([
+  it.each<[string, ShutdownReason, 'screen' | 'output' | null]>([
     ['the screen could not be restored', { kind: 'signal', signal: 'SIGTERM' }, 'screen'],
     ['the output could not be written', quit, 'output'],
     ['the terminal went away', { kind: 'hangup' }, null],

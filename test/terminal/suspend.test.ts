@@ -32,7 +32,7 @@ function setUp() {
       onceDrained: (callback) => {
         drained = callback;
       },
-      leaveInput: () => events.push('input left'),
+      pauseInput: () => events.push('input left'),
       takeBack: () => events.push('taken back'),
     },
   );

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type Background,
-  backgroundHint,
-  bars,
+  type BackgroundBrightness,
   classifyBackgroundColour,
-  palettes,
+  guessBackgroundFromEnv,
+  highContrastSelections,
+  palettesByContrast,
   resolveTheme,
-  tints,
+  selectionTints,
 } from '../../source/terminal/theme.ts';
 
 type Rgb = readonly number[];
@@ -37,7 +37,7 @@ function contrast(one: Rgb, other: Rgb): number {
 }
 
 /** Black and white, and the backgrounds of widespread colour schemes. */
-const backgrounds: Readonly<Record<Background, Readonly<Record<string, string>>>> = {
+const backgrounds: Readonly<Record<BackgroundBrightness, Readonly<Record<string, string>>>> = {
   dark: {
     black: '#000000',
     'VS Code': '#1e1e1e',
@@ -60,7 +60,7 @@ const backgrounds: Readonly<Record<Background, Readonly<Record<string, string>>>
   },
 };
 
-const modes: readonly Background[] = ['dark', 'light'];
+const modes: readonly BackgroundBrightness[] = ['dark', 'light'];
 const kinds = ['normal', 'high-contrast'] as const;
 const cases = kinds.flatMap((kind) => modes.map((mode) => [kind, mode] as const));
 
@@ -81,24 +81,24 @@ describe('contrast', () => {
 
   it.each(cases)('of the %s colours is at least 4.5:1 on usual %s backgrounds', (kind, mode) => {
     const behind = Object.entries(backgrounds[mode]).map(([name, hex]) => [name, rgbOfHex(hex)]);
-    expect(tooFaint(palettes[kind][mode], Object.fromEntries(behind), 4.5)).toEqual([]);
+    expect(tooFaint(palettesByContrast[kind][mode], Object.fromEntries(behind), 4.5)).toEqual([]);
   });
 
   it.each(modes)('of the high-contrast colours is at least 6.5:1 on plain %s', (mode) => {
     const plain = mode === 'dark' ? [0, 0, 0] : [255, 255, 255];
-    expect(tooFaint(palettes['high-contrast'][mode], { plain }, 6.5)).toEqual([]);
+    expect(tooFaint(palettesByContrast['high-contrast'][mode], { plain }, 6.5)).toEqual([]);
   });
 
   it.each(modes)('of the colours is at least 4.5:1 on the selected row of a %s terminal', (mode) => {
-    expect(tooFaint(palettes.normal[mode], { tint: rgbOf(tints[mode]) }, 4.5)).toEqual([]);
-    const { text, background } = bars[mode];
-    const colours = { text, ...palettes['high-contrast'][mode === 'dark' ? 'light' : 'dark'] };
+    expect(tooFaint(palettesByContrast.normal[mode], { tint: rgbOf(selectionTints[mode]) }, 4.5)).toEqual([]);
+    const { text, background } = highContrastSelections[mode];
+    const colours = { text, ...palettesByContrast['high-contrast'][mode === 'dark' ? 'light' : 'dark'] };
     expect(tooFaint(colours, { bar: rgbOf(background) }, 4.5)).toEqual([]);
   });
 
   it.each(modes)('of the high-contrast bar itself is at least 4.5:1 on usual %s backgrounds', (mode) => {
     const behind = Object.entries(backgrounds[mode]).map(([name, hex]) => [name, rgbOfHex(hex)]);
-    expect(tooFaint({ bar: bars[mode].background }, Object.fromEntries(behind), 4.5)).toEqual([]);
+    expect(tooFaint({ bar: highContrastSelections[mode].background }, Object.fromEntries(behind), 4.5)).toEqual([]);
   });
 });
 
@@ -180,6 +180,6 @@ describe('the background', () => {
     ['15;default', null],
     [undefined, null],
   ])('COLORFGBG=%s is %s', (value, expected) => {
-    expect(backgroundHint({ COLORFGBG: value })).toBe(expected);
+    expect(guessBackgroundFromEnv({ COLORFGBG: value })).toBe(expected);
   });
 });

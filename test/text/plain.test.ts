@@ -1,10 +1,10 @@
 import stringWidth from 'string-width';
 import { describe, expect, test } from 'vitest';
 import { LateSegmenter } from '../../source/text/late-segmenter.ts';
-import { isPlain, plainWidth } from '../../source/text/plain.ts';
+import { isSingleWidthText, tryMeasureWidth } from '../../source/text/plain.ts';
 
 const characters = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code));
-const plain = characters.filter(isPlain);
+const plain = characters.filter(isSingleWidthText);
 
 const samples = ['● healthy', '── ryzen · services ──┬─ log', '▸ a…', '\u001b[1;32m✖ 3\u001b[39m', ''];
 const others = ['名前 e\u0301', '👩‍👩‍👧', '©\ufe0f', 'a\tb', '\r\n', '\u001b]8;;x\u0007é', '\u001b\u0301'];
@@ -24,15 +24,15 @@ describe('a plain text', () => {
 });
 
 test.each(samples)('measures %j as string-width does', (text) => {
-  expect(plainWidth(text)).toBe(stringWidth(text));
+  expect(tryMeasureWidth(text)).toBe(stringWidth(text));
   const options = { countAnsiEscapeCodes: true };
-  expect([null, stringWidth(text, options)]).toContain(plainWidth(text, options));
+  expect([null, stringWidth(text, options)]).toContain(tryMeasureWidth(text, options));
 });
 
-test.each(others)('leaves %j to string-width', (text) => expect(plainWidth(text)).toBeNull());
+test.each(others)('leaves %j to string-width', (text) => expect(tryMeasureWidth(text)).toBeNull());
 
 test('leaves a terminal with wide lines to string-width', () => {
-  expect(plainWidth('─', { ambiguousIsNarrow: false })).toBeNull();
+  expect(tryMeasureWidth('─', { ambiguousIsNarrow: false })).toBeNull();
 });
 
 test.each([...samples, ...others])('splits %j as Intl.Segmenter does', (text) => {

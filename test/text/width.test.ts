@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../source/text/sanitize.ts';
 import {
-  clip,
-  clipMiddle,
   displayWidth,
-  graphemes,
+  fitToWidth,
   padEnd,
   padStart,
   sliceColumns,
-  toWidth,
+  splitGraphemes,
+  truncate,
+  truncateMiddle,
 } from '../../source/text/width.ts';
 
 const cleanText = fc.oneof(
@@ -49,13 +49,13 @@ describe('clipMiddle', () => {
     ['worker-01', 0, ''],
     ['节点节点节点', 8, '节点…点'],
   ])('of %j to %i is %j', (text, width, clipped) => {
-    expect(clipMiddle(text, width)).toBe(clipped);
+    expect(truncateMiddle(text, width)).toBe(clipped);
   });
 
   it('never takes more than it may', () => {
     fc.assert(
       fc.property(cleanText, columns, (text, width) => {
-        expect(displayWidth(clipMiddle(text, width))).toBeLessThanOrEqual(width);
+        expect(displayWidth(truncateMiddle(text, width))).toBeLessThanOrEqual(width);
       }),
     );
   });
@@ -63,13 +63,13 @@ describe('clipMiddle', () => {
 
 describe('graphemes', () => {
   it('keeps a letter with its marks, a flag and a joined emoji together', () => {
-    expect(graphemes('ae\u0301🇩🇪👨‍👩‍👧b')).toEqual(['a', 'e\u0301', '🇩🇪', '👨‍👩‍👧', 'b']);
+    expect(splitGraphemes('ae\u0301🇩🇪👨‍👩‍👧b')).toEqual(['a', 'e\u0301', '🇩🇪', '👨‍👩‍👧', 'b']);
   });
 
   it('adds up to the text', () => {
     fc.assert(
       fc.property(cleanText, (text) => {
-        expect(graphemes(text).join('')).toBe(text);
+        expect(splitGraphemes(text).join('')).toBe(text);
       }),
     );
   });
@@ -95,13 +95,13 @@ describe('clip', () => {
     ['a👍b', 4, 'a👍b'],
     ['a👍b', 3, 'a…'],
   ])('%j to %i columns is %j', (text, width, clipped) => {
-    expect(clip(text, width)).toBe(clipped);
+    expect(truncate(text, width)).toBe(clipped);
   });
 
   it('is never wider than asked, and leaves alone what fits', () => {
     fc.assert(
       fc.property(cleanText, columns, (text, width) => {
-        const clipped = clip(text, width);
+        const clipped = truncate(text, width);
         expect(displayWidth(clipped)).toBeLessThanOrEqual(width);
         if (displayWidth(text) <= width && width > 0) expect(clipped).toBe(text);
       }),
@@ -112,8 +112,8 @@ describe('clip', () => {
     fc.assert(
       fc.property(cleanText, fc.integer({ min: 1, max: 40 }), (text, width) => {
         fc.pre(displayWidth(text) > width);
-        const kept = graphemes(clip(text, width).slice(0, -1));
-        const all = graphemes(text);
+        const kept = splitGraphemes(truncate(text, width).slice(0, -1));
+        const all = splitGraphemes(text);
         expect(all.slice(0, kept.length)).toEqual(kept);
         const next = all[kept.length] ?? '';
         expect(displayWidth(kept.join('')) + displayWidth(next)).toBeGreaterThan(width - 1);
@@ -143,13 +143,13 @@ describe('fit', () => {
     ['节点节', 4, 'left', '节… '],
     ['节点节', 4, 'right', ' 节…'],
   ] as const)('%j in %i columns, %s, is %j', (text, width, align, fitted) => {
-    expect(toWidth(text, width, align)).toBe(fitted);
+    expect(fitToWidth(text, width, align)).toBe(fitted);
   });
 
   it('is exactly as wide as asked', () => {
     fc.assert(
       fc.property(cleanText, columns, fc.constantFrom('left', 'right'), (text, width, align) => {
-        expect(displayWidth(toWidth(text, width, align))).toBe(width);
+        expect(displayWidth(fitToWidth(text, width, align))).toBe(width);
       }),
     );
   });
@@ -187,7 +187,7 @@ describe('a slice by columns', () => {
         const { from, to, halfBefore } = sliceColumns(text, start, width);
         expect(displayWidth(sliced(text, start, width))).toBeLessThanOrEqual(Math.max(width, halfBefore));
         const bounds = [0];
-        for (const one of graphemes(text)) bounds.push((bounds.at(-1) ?? 0) + one.length);
+        for (const one of splitGraphemes(text)) bounds.push((bounds.at(-1) ?? 0) + one.length);
         expect(bounds).toContain(from);
         expect(bounds).toContain(to);
       }),

@@ -404,7 +404,7 @@ describe('lines that are taken away', () => {
     await app.press('kvkky');
     await app.press('');
     expect(footerOf(app)).toBe('copied');
-    expect(log(app).rangeFrom).toBeNull();
+    expect(log(app).selectionStart).toBeNull();
     await app.press('mkkkmG');
     await app.press("'");
     expect(cursorOf(app)).toBe(44);
@@ -439,7 +439,7 @@ describe('lines that are taken away', () => {
 
   it('stay in their field with what stands against it', async () => {
     const save = vi.fn(async () => ({ problem: 'not saved: no room' }));
-    const app = await openLog(3, { takeAway: { save } });
+    const app = await openLog(3, { exporter: { save } });
     await app.press('s\r');
     await app.press('');
     expect(footerOf(app)).toContain('✖ not saved: no room');
@@ -453,7 +453,7 @@ describe('lines that are taken away', () => {
       new Promise<{ sentence: string } | { problem: string }>((resolve) => {
         done.push(resolve);
       });
-    const app = await openLog(50, { takeAway: { save } });
+    const app = await openLog(50, { exporter: { save } });
     await app.press('s\r');
     await app.press(escapeKey);
     await app.press('/line 7');
@@ -474,7 +474,7 @@ describe('lines that are taken away', () => {
     await app.press('pE');
     const lines = numbered(1, 2).join('|');
     expect(app.asked).toEqual([`pager ryzen kubelet: ${lines}`, `editor ryzen kubelet: ${lines}`]);
-    const failing = await openLog(2, { takeAway: { open: async () => 'no pager' } });
+    const failing = await openLog(2, { exporter: { open: async () => 'no pager' } });
     await failing.press('p');
     await failing.press('');
     expect(footerOf(failing)).toBe('no pager');
@@ -577,7 +577,7 @@ describe('the way out', () => {
     await app.press('&line\r');
     await app.press('/7\r');
     await app.press('v');
-    for (const left of [{ rangeFrom: null }, { search: '' }, { filter: '' }]) {
+    for (const left of [{ selectionStart: null }, { search: '' }, { filter: '' }]) {
       await app.press(escapeKey);
       expect(log(app)).toMatchObject(left);
     }

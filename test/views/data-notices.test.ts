@@ -44,7 +44,7 @@ describe('the doctor', () => {
   });
 
   it('reports slow storage, except during a planned restart', () => {
-    const slow = longhornWith({ ...damageOf('Ceph', 'notice'), isPressing: true });
+    const slow = longhornWith({ ...damageOf('Ceph', 'notice'), isUrgent: true });
     expect(examine({ cluster: withStorage(slow) }).names).toEqual(['storage']);
     const changes = [pastChange(readAt - 180_000, addresses.m1mac, 'reboot')];
     expect(examine({ cluster: withStorage(slow, oneAway), changes }).names).toEqual([]);

@@ -20,7 +20,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
     case 'restart':
       return { kind: 'service', verb: 'restart', targets: [{ address, service: change.service }] };
     case 'uncordon':
-      return { kind: 'uncordon', addresses: [address], isAnyones: true };
+      return { kind: 'uncordon', addresses: [address], includesManualCordons: true };
     default:
       return { kind: change.kind, address };
   }
@@ -99,7 +99,7 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
 
 /** Previews the checked step. Returns null once it is confirmed, or the exit code if it will not run. */
 async function whenConfirmed(
-  { setup, agree }: ActionJob,
+  { setup, confirmPreview: agree }: ActionJob,
   actions: ActionsSource,
   warnings: readonly string[],
 ): Promise<number | null> {
@@ -119,7 +119,7 @@ async function whenConfirmed(
 
 /** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
 export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
-  const { target, engine, setup, onLeave, agree } = job;
+  const { target, engine, setup, setExitNotice: onLeave, confirmPreview: agree } = job;
   const already = describeAlreadyDone(change, job);
   if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
   const actions = openActions(

@@ -146,7 +146,7 @@ export interface ActionJob {
   readonly setup: ClusterSetup;
   readonly prompter: Prompter;
   /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
-  readonly onLeave: (words: () => readonly string[]) => void;
+  readonly setExitNotice: (words: () => readonly string[]) => void;
   /** Shows the preview. Resolves with null if the change is confirmed, and otherwise with the exit code. */
-  readonly agree: (preview: Preview) => Promise<number | null>;
+  readonly confirmPreview: (preview: Preview) => Promise<number | null>;
 }

@@ -136,7 +136,7 @@ function leave(run: RunSource, name: string): readonly string[] {
 
 /** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
 export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] }: Reboot): Promise<number> {
-  const { engine, setup, target, prompter, onLeave, agree } = job;
+  const { engine, setup, target, prompter, setExitNotice: onLeave, confirmPreview: agree } = job;
   const { upgrade, power } = openUpgrade(engine, setup, null);
   const { run, shown, start } = upgrade;
   onLeave(() => leave(run, target.name));

@@ -122,7 +122,7 @@ async function changeNode(
     warn(`nothing was changed: ${refusal}`);
     return exitCodes.notHealthy;
   }
-  const engine = startEngine({ ...setup, keepUp: true });
+  const engine = startEngine({ ...setup, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster');
   await whenWhole(engine, readDeadlineMs);
@@ -148,7 +148,7 @@ async function changeNode(
   const onLeave = (words: () => readonly string[]): void => {
     exitNoticeLines = words;
   };
-  const job: ActionJob = { target, engine, setup, prompter, onLeave, agree };
+  const job: ActionJob = { target, engine, setup, prompter, setExitNotice: onLeave, confirmPreview: agree };
   const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
   isOver = true;
   return exitCode;

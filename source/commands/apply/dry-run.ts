@@ -70,7 +70,7 @@ function planJson(
 export async function planApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const setup = wanted.upgrade ? withAllNodes(given) : given;
-    const engine = startEngine({ ...setup, keepUp: false });
+    const engine = startEngine({ ...setup, keepUpdated: false });
     shutdown.onCleanUp('processes', engine.stop);
     const opened = openUpgrade(engine, setup, null, folderOpener(setup, true));
     const { plan, changes, outlook } = await readPlan(engine, opened, wanted);

@@ -1,4 +1,4 @@
-import { userPlaces } from '../../config/paths.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { commands } from '../all.ts';
@@ -136,12 +136,12 @@ function toConfigFlags(typed: Typed) {
 /** The configuration code is imported on demand, because reading the configuration is the slowest part. */
 const known: CompletionNames = {
   async contexts(typed) {
-    const { contextNames } = await import('../../config/resolve.ts');
-    return contextNames(userPlaces(), toConfigFlags(typed));
+    const { loadContextNames } = await import('../../config/resolve.ts');
+    return loadContextNames(getHostEnvironment(), toConfigFlags(typed));
   },
   async nodes(typed) {
     const { resolveSettings } = await import('../../config/resolve.ts');
-    return (await resolveSettings({ ...userPlaces(), flags: toConfigFlags(typed) })).nodes;
+    return (await resolveSettings({ ...getHostEnvironment(), flags: toConfigFlags(typed) })).nodes;
   },
 };
 

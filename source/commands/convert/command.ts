@@ -1,4 +1,4 @@
-import { didYouMean } from '../../config/names.ts';
+import { findSimilarName } from '../../config/names.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
 
 import { hasTerminal, rejectExtraArguments, splitCommaLists, usage } from '../usage.ts';
@@ -85,7 +85,7 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   const only = splitCommaLists(values.only) ?? null;
   const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));
   if (unknown !== undefined) {
-    const meant = didYouMean(unknown, subsystemNames);
+    const meant = findSimilarName(unknown, subsystemNames);
     throw usage(
       meant === null ? `--only takes ${subsystemNames.join(', ')}` : `--only: no such part; did you mean ${meant}?`,
     );

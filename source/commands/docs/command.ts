@@ -1,4 +1,4 @@
-import { didYouMean } from '../../config/names.ts';
+import { findSimilarName } from '../../config/names.ts';
 import { defineCommand } from '../command.ts';
 import { rejectExtraArguments, usage } from '../usage.ts';
 import { type ManualPage, manualPages, pageNamed } from './pages.ts';
@@ -17,7 +17,7 @@ export const docs = defineCommand({
     if (name === undefined) return null;
     const page = pageNamed(name);
     if (page) return page;
-    const meant = didYouMean(name, manualPages);
+    const meant = findSimilarName(name, manualPages);
     throw usage(`no such page; ${meant === null ? `use ${manualPages.join(', ')}` : `did you mean ${meant}?`}`);
   },
   run: async (_program, page, shutdown) => (await import('./run.ts')).printPage(page, shutdown),

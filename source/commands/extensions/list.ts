@@ -7,7 +7,7 @@ import { emptyDraft } from '../../state/extensions/draft.ts';
 import { newestVersion, readOfficial } from '../../state/extensions/factory.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { plainTable } from '../../text/width.ts';
+import { formatPlainTable } from '../../text/width.ts';
 import { extensionsView } from '../../views/extensions.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
@@ -27,7 +27,7 @@ async function search(
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),
   );
   const rows = extensions.map(({ name, description }) => [extensionName(name), description]);
-  const lines = rows.length === 0 ? ['no extension matches'] : plainTable([['NAME', 'DESCRIPTION'], ...rows]);
+  const lines = rows.length === 0 ? ['no extension matches'] : formatPlainTable([['NAME', 'DESCRIPTION'], ...rows]);
   return {
     text: isJson ? jsonText({ version, extensions }) : `${lines.join('\n')}\n`,
     exitCode: exitCodes.healthy,

@@ -1,4 +1,4 @@
-import { expandPath, userPlaces } from '../../config/paths.ts';
+import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { isAllThere } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
@@ -28,7 +28,7 @@ const nothing = (exitCode: number): Output => ({ text: '', exitCode });
 /** @throws AppError `configuration` if no path is given for a practice cluster */
 function toKubeconfigRequest(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
   const { path, merge, force, contextName } = wanted;
-  const places = userPlaces();
+  const places = getHostEnvironment();
   if (path === null && faults !== null) {
     throw usage('a practice cluster is not merged into your kubeconfig by default; give a path');
   }
@@ -112,7 +112,7 @@ async function run(
     warn(reason);
     return nothing(exitCodes.nothingRead);
   }
-  const engine = startEngine({ ...setup, keepUp: false });
+  const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
   const files = kubeconfigFiles(engine);
   await files.open();

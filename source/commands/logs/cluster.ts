@@ -5,7 +5,7 @@ import { openClient } from '../../program/client.ts';
 import type { Transport } from '../../program/way.ts';
 import { type Channel, createChannel } from '../../state/channel.ts';
 import { createEndpoints } from '../../state/endpoints.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 
 /**
@@ -34,7 +34,7 @@ export function explainedChannel(
 
 /** A connection that reads only on request, because each reading starts a talosctl process, which is slow. */
 export interface LoggedCluster {
-  readonly client: Client;
+  readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */
   readonly channel: Channel;
   /** Ends all child processes. */

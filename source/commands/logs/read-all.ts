@@ -2,9 +2,9 @@ import pLimit from 'p-limit';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
 import { saysNoLog } from '../../state/logs/follow-end.ts';
-import { attribute } from '../../talosctl/attribute.ts';
-import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
-import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
+import { attributeResponse } from '../../talosctl/attribute.ts';
+import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
+import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import {
   createTaking,
   groupSilence,
@@ -49,7 +49,7 @@ function findMissingLogs(
 }
 
 function classifyGroupOutcome(takings: readonly Taking[], endpoint: string, { end }: Run): GroupOutcome {
-  const { byNode, unnamed, ofEndpoint } = readErrors(end.stderr);
+  const { byNode, unnamed, endpointCandidates: ofEndpoint } = parseErrorReport(end.stderr);
   const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
   // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
   if (ofEndpoint.some(({ dialled }) => dialled === toCanonicalHost(endpoint))) return none;
@@ -73,13 +73,13 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
   const nodes = takings.map(({ source }) => source.address);
   let outcome: GroupOutcome = { whole: [], failed: [], absent: new Map() };
 
-  async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
+  async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
     const run = await readLogOnce(takings, endpoint, groupSilence, options);
     outcome = classifyGroupOutcome(takings, endpoint, run);
     const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const response = { ...run.end, stdout: '' };
-    const { reading } = attribute(response, nodes, endpoint, { fan: 'proxied', parse }, Date.now());
+    const { reading } = attributeResponse(response, nodes, endpoint, { fanOut: 'proxied', parse }, Date.now());
     // If any lines arrived, the endpoint works, so the logs that failed are read individually.
     const hasLines = takings.some((taking) => taking.track().hasLines);
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;

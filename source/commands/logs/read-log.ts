@@ -6,9 +6,9 @@ import { readEarlierBoot } from '../../state/logs/earlier-boot.ts';
 import { createFeeder } from '../../state/logs/intake.ts';
 import { recover } from '../../state/logs/recover.ts';
 import { createTrack, type Track } from '../../state/logs/track.ts';
-import { attribute } from '../../talosctl/attribute.ts';
-import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
+import { attributeResponse } from '../../talosctl/attribute.ts';
+import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
 import type { LoggedCluster } from './cluster.ts';
 
 /** talosctl prints without pauses, so this much silence means that it or the network has stalled. */
@@ -92,7 +92,7 @@ export interface LogReading {
 }
 
 export interface Run {
-  readonly end: StreamEnd;
+  readonly end: StreamResult;
   /** If the process was stopped for inactivity, this is when data last arrived, in ms since the epoch. */
   readonly silentSince: number | null;
 }
@@ -145,7 +145,7 @@ export async function readLog(
   if (kind === 'earlier-boot') return readPrevious(taking, options);
   let stalledSince: number | null = null;
 
-  async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
+  async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
     const { end, silentSince } = await readLogOnce([taking], endpoint, getIdleTimerFactory(kind), options);
     const { hasLines } = taking.track();
     const isEnough = kind === 'events' && silentSince !== null && hasLines;
@@ -167,8 +167,8 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
   const { source } = taking;
   const { address } = source;
 
-  async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
-    let end: StreamEnd = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
+  async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
+    let end: StreamResult = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
     const boot = await readEarlierBoot(
       async (nodes, stream) => {
         end = await cluster.client.follow({ ...stream, nodes, endpoint });
@@ -197,7 +197,13 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
   return { source, failure: errors.get(address) ?? null };
 }
 
-function toReading(node: string, endpoint: string, end: StreamEnd, isWhole: boolean, isSilent: boolean): Reading<true> {
+function toReading(
+  node: string,
+  endpoint: string,
+  end: StreamResult,
+  isWhole: boolean,
+  isSilent: boolean,
+): Reading<true> {
   const silent = {
     kind: 'timeout',
     message: 'talosctl stalled and sent nothing more',
@@ -208,5 +214,5 @@ function toReading(node: string, endpoint: string, end: StreamEnd, isWhole: bool
   const values = new Map<string, true>(isWhole ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
   const response = { ...end, failure: isWhole ? null : cause, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
-  return attribute(response, [node], endpoint, { fan: 'proxied', parse }, Date.now()).reading;
+  return attributeResponse(response, [node], endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
 }

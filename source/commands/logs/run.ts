@@ -5,7 +5,7 @@ import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openOutput } from '../../terminal/output.ts';
-import { onceHungUp } from '../../terminal/restore.ts';
+import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -40,7 +40,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
   const { stdout } = process;
   shutdown.onCleanUp('output', openOutput(stdout).close);
   process.stderr.on('error', () => {});
-  if (stdout.isTTY) onceHungUp(() => shutdown.begin({ kind: 'hangup' }));
+  if (stdout.isTTY) watchHangup(() => shutdown.begin({ kind: 'hangup' }));
   return createOutput(stdout, signal, (error) => {
     // A reader that stops early (`| head`) is not an error.
     const isEnough = error.code === 'EPIPE';
@@ -86,7 +86,7 @@ async function printOn(job: Job, setup: ClusterSetup, shutdown: Shutdown): Promi
     nodesFrom: 'configuration',
     logs: { ...setup.settings.logs, memoryMegabytes: memory.follow, tailLines: isFiltered ? -1 : lines },
   };
-  const engine = startEngine({ ...setup, settings, keepUp: true });
+  const engine = startEngine({ ...setup, settings, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { test, since } = wanted;
   const merger = createMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });

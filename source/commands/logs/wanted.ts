@@ -2,7 +2,7 @@ import { compileLogFilter, type LineTest, type Pattern, regexPattern } from '../
 import { type Level, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
 import { hasRequests, isUsableName, type LogSource, staticPods } from '../../domain/logs/source.ts';
 import { readTime } from '../../domain/logs/times.ts';
-import { limitBacktracking } from '../../text/linear-regex.ts';
+import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usage } from '../usage.ts';
 import type { LogsRequest } from './command.ts';
@@ -46,7 +46,7 @@ function checkName(what: string, name: string): void {
 
 function parseGrepOption(grep: string | null): Pattern | null {
   if (grep === null) return null;
-  limitBacktracking();
+  limitRegexBacktracking();
   const read = regexPattern(grep);
   if ('problem' in read) throw usage(`--grep: ${read.problem}`);
   return read;

@@ -19,7 +19,7 @@ import { buildJsonSnapshot, isNothingRead } from '../../state/snapshot.ts';
 import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { toWidth } from '../../text/width.ts';
+import { fitToWidth } from '../../text/width.ts';
 import { nodeCells, percent } from '../../ui/format/cells.ts';
 import { columnSpaces, wholeColumns } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
@@ -59,7 +59,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
   );
   const line = (cell: (column: (typeof placed)[number]) => string): string =>
     placed
-      .map((column) => toWidth(cell(column), column.width, column.align))
+      .map((column) => fitToWidth(cell(column), column.width, column.align))
       .join(columnSpaces)
       .trimEnd();
   const { reasons } = selectMachinesVerdict(state);

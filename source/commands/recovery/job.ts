@@ -54,7 +54,7 @@ export async function withJob(
       warn(`nothing was changed: ${refusal}`);
       return exitCodes.notHealthy;
     }
-    const engine = startEngine({ ...setup, keepUp: true });
+    const engine = startEngine({ ...setup, keepUpdated: true });
     shutdown.onCleanUp('processes', engine.stop);
     warn('reading the cluster');
     const warnings = await readForRecovery(engine, setup, task);

@@ -26,7 +26,7 @@ function nodeNamed(typed: string, { store }: Engine): NodeRecord {
 export async function runReplaceDry(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
-    const engine = startEngine({ ...setup, keepUp: true });
+    const engine = startEngine({ ...setup, keepUpdated: true });
     shutdown.onCleanUp('processes', engine.stop);
     if (process.stderr.isTTY) warn('reading the cluster');
     await whenWhole(engine, readDeadlineMs);
@@ -51,7 +51,7 @@ async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<reado
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
-  const endDialogue = shutdown.beginPart();
+  const endDialogue = shutdown.startScope();
   await withJob(program, 'replace', shutdown, async (job) => {
     const node = nodeNamed(typed, job.engine);
     const result = await replaceMachine({ ...job, guide: plainGuide(job.prompter) }, node);

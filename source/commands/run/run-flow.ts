@@ -90,7 +90,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
           if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([staleConfirmationMessage]);
           break;
         case 'want':
-          if (view.kind === 'ours') want({ choice: intent.choice, stand: getRunStateKey(view.run.state) });
+          if (view.kind === 'ours') want({ choice: intent.choice, stateKey: getRunStateKey(view.run.state) });
           break;
         case 'choose':
           wanted = null;

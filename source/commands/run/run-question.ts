@@ -28,7 +28,7 @@ export interface RunQuestion {
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
 export interface RunChoiceWanted {
   readonly choice: Choice;
-  readonly stand: string;
+  readonly stateKey: string;
 }
 
 /** The key changes when the node, phase or question changes, or when an override would cover something else. */
@@ -149,7 +149,7 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
   const { state, trouble } = run;
   if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
   const isWanted =
-    wanted !== null && wanted.stand === getRunStateKey(state) && listAvailableChoices(state).includes(wanted.choice);
+    wanted !== null && wanted.stateKey === getRunStateKey(state) && listAvailableChoices(state).includes(wanted.choice);
   if (isWanted) return confirmChoiceQuestion(run, wanted.choice);
   switch (state.phase) {
     case 'ended':

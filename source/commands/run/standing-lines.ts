@@ -57,7 +57,7 @@ function rowLines(run: RunProgress, at: number): readonly string[] {
     `${name}: ${row.name}${since}${said}`,
     ...(isAway
       ? [
-          `${name}: ${describeLastSeen(run.sightings?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
+          `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
         ]
       : []),
   ];

@@ -74,7 +74,7 @@ export interface PlainSession {
  * @throws AppError `configuration` for an invalid target
  */
 export function openTalk(setup: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
-  const engine = startEngine({ ...setup, keepUp: true });
+  const engine = startEngine({ ...setup, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
   const opened = openUpgrade(engine, setup, typed, folderOpener(setup, true));
   for (const warning of opened.warnings) warn(warning);

@@ -5,17 +5,17 @@ import { followOwnWork, type OwnWorkOptions } from '../../state/changes/own-work
 import { reportHealthChanges } from '../../state/changes/tell-changes.ts';
 import { reportUnansweredQuestions } from '../../state/changes/tell-questions.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { type RunProgram, runProgram } from '../../talosctl/child.ts';
-import { notificationSequence } from '../../terminal/notification.ts';
+import { type ProgramRunner, runLocalProgram } from '../../talosctl/child.ts';
+import { buildNotificationSequence } from '../../terminal/notification.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 
 export interface NotifierOptions {
   readonly settings: Pick<NotifySettings, 'bell' | 'desktop' | 'command'>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Writes an escape sequence that does not move the cursor. It is null if there is no terminal. */
   readonly write: ((sequence: string) => void) | null;
-  readonly run: RunProgram;
+  readonly run: ProgramRunner;
   /** The working directory of the notification command. */
   readonly folder: string;
   readonly signal: AbortSignal;
@@ -48,8 +48,8 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
   };
 
   return (whole) => {
-    const text = clip(whole, maxNotificationWidth);
-    const sequence = desktop === 'off' ? null : notificationSequence(text, desktop, environment);
+    const text = truncate(whole, maxNotificationWidth);
+    const sequence = desktop === 'off' ? null : buildNotificationSequence(text, desktop, environment);
     const bytes = `${sequence ?? ''}${bell ? '\x07' : ''}`;
     if (bytes !== '') write?.(bytes);
     if (command !== null) void runCommand(command, text);
@@ -78,7 +78,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
     settings,
     environment: process.env,
     write,
-    run: runProgram,
+    run: runLocalProgram,
     folder: process.cwd(),
     signal: ending.signal,
     onFailure,
@@ -91,7 +91,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
   const awayMs = (): number => Date.now() - Math.max(startedAt, typedAt());
   const stops: (() => void)[] = [() => ending.abort()];
   if (settings.questions && run)
-    stops.push(reportUnansweredQuestions({ run, awayMs, patienceMs: presentMs, notify: notifyAboutCluster }));
+    stops.push(reportUnansweredQuestions({ run, awayMs, timeoutMs: presentMs, notify: notifyAboutCluster }));
   if (settings.health) {
     const own = followOwnWork({ run, actions, now: Date.now });
     const stopChanges = reportHealthChanges({
@@ -100,10 +100,10 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
       gatherMs,
       pauseMs: settings.pause,
       shouldReportNew: false,
-      whatToDo: (key, change) => {
+      decideReport: (key, change) => {
         if (!isOfHealth(change)) return 'drop';
         // A user who is typing already sees the change on the screen.
-        return own.whatToDo(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
+        return own.decideReport(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
       },
       notify: (changes) => notifyAboutCluster(describeHealthChanges(changes)),
     });

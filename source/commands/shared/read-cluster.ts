@@ -53,7 +53,7 @@ export async function readCluster(
   shutdown: Shutdown,
   isEnough?: IsEnough,
 ): Promise<Engine> {
-  const engine = startEngine({ ...setup, keepUp: false });
+  const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
   showReleases(engine.store, setup);
   const whole = whenWhole(engine, readDeadlineMs);

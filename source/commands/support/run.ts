@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { expandPath, userPlaces } from '../../config/paths.ts';
+import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
@@ -18,7 +18,7 @@ import {
 } from '../../state/support/support-bundle.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { fileNamePart } from '../../text/file-words.ts';
+import { toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { openCluster } from '../logs/cluster.ts';
 import { type NamedNode, resolveNodes } from '../logs/nodes.ts';
@@ -33,7 +33,7 @@ function isFolder(file: string): boolean {
 function ofNode(file: string, name: string, isOne: boolean): string {
   if (isOne) return file;
   const { dir, name: base, ext } = path.parse(file);
-  return path.join(dir, `${base}-${fileNamePart(name)}${ext}`);
+  return path.join(dir, `${base}-${toFileNamePart(name)}${ext}`);
 }
 
 /** Chooses the file for each node's bundle. If `typed` is null, the working directory is used. */
@@ -42,7 +42,7 @@ function buildSupportTargets(
   typed: string | null,
   isEncrypted: boolean,
 ): readonly SupportTarget[] {
-  const { workingDirectory, homeDirectory } = userPlaces();
+  const { workingDirectory, homeDirectory } = getHostEnvironment();
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
   const at = Date.now();
@@ -121,7 +121,7 @@ async function run(
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
   const nodes = await resolveSupportNodes(program, wanted, setup);
-  const engine = startEngine({ ...setup, keepUp: false });
+  const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
   const files = supportFiles(engine);
   await files.open();

@@ -4,7 +4,7 @@ import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { listed } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
-import { plainTable } from '../../text/width.ts';
+import { formatPlainTable } from '../../text/width.ts';
 import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
@@ -109,18 +109,18 @@ function mergedSectionLines(sections: readonly OfNode[]): readonly string[] {
     ]);
   }
   const titles = first.section.columns.map(({ title }) => title);
-  if (first.section.isOfAll) return plainTable([titles, ...first.section.rows.map(({ cells }) => cells)]);
+  if (first.section.isOfAll) return formatPlainTable([titles, ...first.section.rows.map(({ cells }) => cells)]);
   const header = ['NODE', ...titles];
   const rows = sections.flatMap(({ name, section }) =>
     section.rows.map((row) => [name, ...(isTree(section) ? indented(row) : row.cells)]),
   );
-  return rows.length === 0 ? emptySectionLines(sections) : plainTable([header, ...rows]);
+  return rows.length === 0 ? emptySectionLines(sections) : formatPlainTable([header, ...rows]);
 }
 
 /** The placeholder text is printed only once if it is the same for every node. */
 function emptySectionLines(sections: readonly OfNode[]): readonly string[] {
   const words = [...new Set(sections.map(({ section }) => section.none ?? ''))];
-  return words.length === 1 ? words : plainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
+  return words.length === 1 ? words : formatPlainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
 }
 
 const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);

@@ -8,13 +8,13 @@ import { apartMs } from '../../state/tabs/tab-reader.ts';
 import { partKey, type TabsState } from '../../state/tabs/tab-store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
-import type { WantedPart } from '../../views/tabs/wanted.ts';
+import type { PartRequest } from '../../views/tabs/wanted.ts';
 import { withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
 import type { TabCommand } from './command.ts';
 import { type NodeTabReadings, partsOfSection, tabJson, tabText } from './output.ts';
 
-function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly WantedPart[] {
+function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly PartRequest[] {
   const tab = tabs[command.tab];
   const [first = null] = nodes;
   // Nodes with another version or role may need other parts. Parts that a node does not support are not read.

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { trustWorkingDirectory } from '../../config/applied-file.ts';
-import { userPlaces } from '../../config/paths.ts';
-import type { Flags } from '../../config/settings.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
+import type { SettingsFlags } from '../../config/settings.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -33,7 +33,7 @@ export function consequences(command: readonly string[]): { readonly when: strin
  * Runs `talos-tui trust --folder`, which shows the command that prints machine configurations and allows it in that
  * folder. Without a terminal it does not ask, because running it is consent. Returns the exit code.
  */
-export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<number> {
+export async function trustFolder(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
   const commandText = quoteForShell(command);
   const { when, does } = consequences(command);
@@ -53,7 +53,7 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
 
 /** Runs `talos-tui trust`, which allows the current content of ./config.json to run programs and set hosts. */
 export async function runTrust(): Promise<void> {
-  const { path, keys } = await trustWorkingDirectory(userPlaces());
+  const { path, keys } = await trustWorkingDirectory(getHostEnvironment());
   const what = keys.length > 0 ? `, with its ${keys.join(', ')}` : '';
   process.stdout.write(`${sanitizeText(`Trusted: ${path}${what}. When the file changes, it asks again.`)}\n`);
 }

@@ -2,7 +2,7 @@ import type { ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/p
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { getPlannedCommandWords, shownCommand } from '../../program/shown-command.ts';
-import type { Identity } from '../../talosctl/commands.ts';
+import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { getDryRunExitCode, type Heading, type PlanOutcome } from './plan-text.ts';
 
 function findingObject({ address, ...finding }: Finding) {
@@ -10,7 +10,7 @@ function findingObject({ address, ...finding }: Finding) {
   return { status, reason, remedy, node: address, canOverride, key };
 }
 
-function commandObject(command: PlannedCommand, identity: Identity) {
+function commandObject(command: PlannedCommand, identity: TalosctlIdentity) {
   return {
     node: command.node,
     endpoint: command.endpoint,
@@ -24,7 +24,7 @@ function imageObject(choice: ImageChoice) {
   return { image, how, schematicBefore, schematicAfter, extensions, extensionsAfter, notes, refusals };
 }
 
-function nodeObject(node: NodePlan, identity: Identity) {
+function nodeObject(node: NodePlan, identity: TalosctlIdentity) {
   const { address, name, role, part, from, to, place, meanwhile, confirmation } = node;
   return {
     address,

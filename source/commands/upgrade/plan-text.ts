@@ -3,7 +3,7 @@ import type { Finding } from '../../domain/preflight/survey.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { shownCommand } from '../../program/shown-command.ts';
-import type { Identity } from '../../talosctl/commands.ts';
+import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
@@ -78,7 +78,7 @@ const columns = Number.POSITIVE_INFINITY;
 
 export interface Heading {
   readonly clusterName: string;
-  readonly identity: Identity;
+  readonly identity: TalosctlIdentity;
   /** This is true for a practice cluster, whose commands do not work anywhere else. */
   readonly isPractice: boolean;
 }
@@ -110,7 +110,7 @@ function checksSection(plan: Plan): readonly string[] {
 }
 
 /** The lines are valid shell input, with comments that say what the commands are for. */
-function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: Identity): readonly string[] {
+function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: TalosctlIdentity): readonly string[] {
   const down = nodes.filter(
     ({ command, meanwhile }) => command !== null && commands.includes(command) && meanwhile.length > 0,
   );

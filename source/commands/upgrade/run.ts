@@ -125,7 +125,7 @@ function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState
 }
 
 async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<Output> {
-  const engine = startEngine({ ...job.setup, keepUp: false });
+  const engine = startEngine({ ...job.setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readPlan(job, engine);

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { userPlaces } from '../../config/paths.ts';
-import type { Flags } from '../../config/settings.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
+import type { SettingsFlags } from '../../config/settings.ts';
 import { readLastStart } from '../../program/last-start.ts';
-import { startEarly } from '../../talosctl/early-child.ts';
-import { readFirstStates } from '../../talosctl/parse/json-stream.ts';
-import { entering, hideCursor } from '../../terminal/painter/ink-writes.ts';
+import { startEarlyChild } from '../../talosctl/early-child.ts';
+import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
+import { enterAltScreenSequence, hideCursorSequence } from '../../terminal/painter/ink-writes.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type FirstPicture, firstPicture } from '../../ui/first-picture.ts';
 import type { ViewTerminal } from './terminal.ts';
@@ -19,7 +19,7 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
   const { stdout } = terminal;
   const { columns, rows } = stdout;
   const context = sanitizeLine(shown.context);
-  for (const bytes of [entering, hideCursor]) stdout.write(bytes);
+  for (const bytes of [enterAltScreenSequence, hideCursorSequence]) stdout.write(bytes);
   stdout.write(firstPicture({ ...shown, context, columns, rows, colours }));
 }
 
@@ -29,13 +29,13 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
  *
  * @param take - takes the terminal, if there was a last start
  */
-export async function giveHeadStart(flags: Flags, take: () => ViewTerminal): Promise<ViewTerminal | null> {
-  const last = readLastStart(userPlaces(), flags);
+export async function giveHeadStart(flags: SettingsFlags, take: () => ViewTerminal): Promise<ViewTerminal | null> {
+  const last = readLastStart(getHostEnvironment(), flags);
   if (!last) return null;
-  const answer = startEarly(last.file, last.args);
+  const answer = startEarlyChild(last.file, last.args);
   const taken = take();
   drawPicture(taken, { ...last, states: new Map() });
-  const states = readFirstStates(await Promise.race([answer, delay(maxStateWaitMs, '')]));
+  const states = parseInitialNodeStates(await Promise.race([answer, delay(maxStateWaitMs, '')]));
   if (states.size > 0) drawPicture(taken, { ...last, states });
   return taken;
 }

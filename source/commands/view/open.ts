@@ -1,6 +1,6 @@
 import type { ReadStream } from 'node:tty';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
-import { onceHungUp } from '../../terminal/restore.ts';
+import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { giveHeadStart } from './head-start.ts';
 import { takeTerminal } from './terminal.ts';
@@ -11,7 +11,7 @@ export async function openLiveView(
   first: FirstPage | null,
   shutdown: Shutdown,
 ): Promise<void> {
-  onceHungUp(() => shutdown.begin({ kind: 'hangup' }));
+  watchHangup(() => shutdown.begin({ kind: 'hangup' }));
   const stdin = process.stdin as ReadStream;
   // Raw mode is set immediately, so that the terminal does not echo keys into the first frame.
   stdin.setRawMode(true);

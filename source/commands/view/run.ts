@@ -9,7 +9,7 @@ import {
 } from '../../program/find.ts';
 import type { TerminalHandover } from '../../program/jump/find-by-jump.ts';
 import type { Demo, FirstPage, ProgramOptions, WantedDeployment } from '../../program/program-options.ts';
-import { endEarly } from '../../talosctl/early-child.ts';
+import { stopEarlyChild } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -116,7 +116,7 @@ export async function runScreen(
   const hasCluster = !missing && !wanted;
   const initialRequests = hasCluster ? await sendInitialRequests(setup) : null;
   // If the early request has not been reused by now, the configuration has changed since the last start.
-  endEarly();
+  stopEarlyChild();
   viewTerminal ??= takeTerminal(program.framesPerSecond, shutdown);
   viewTerminal.terminal.setTheme(setup.settings.theme);
   if (!hasCluster) {

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
-import { userPlaces } from '../../config/paths.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
@@ -8,9 +8,9 @@ import type { FirstPage, ProgramOptions } from '../../program/program-options.ts
 import { type RememberedNodes, toKeep } from '../../program/remembered.ts';
 import { type RememberedCluster, readRemembered, writeRemembered } from '../../program/remembered-file.ts';
 import { startNodes } from '../../program/way.ts';
-import { readFirstStates } from '../../talosctl/parse/json-stream.ts';
+import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
-import { entering } from '../../terminal/painter/ink-writes.ts';
+import { enterAltScreenSequence } from '../../terminal/painter/ink-writes.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -70,7 +70,7 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
   const drawStates = async (): Promise<void> => {
     // An error can be ignored here, because the engine gets the same error when it makes the call.
     const response = await initialRequests?.machineStatus.catch(() => null);
-    const states = readFirstStates(response?.stdout ?? '');
+    const states = parseInitialNodeStates(response?.stdout ?? '');
     if (states.size > 0 && !isOver) drawPicture(taken, { ...picture, states });
   };
   // The head start has waited already.
@@ -130,9 +130,9 @@ async function begin(
   const { startEngine } = await import('../../program/engine.ts');
   const { describeStart, noteStart } = await import('../../program/note-start.ts');
   const transport = initialRequests?.transport ?? setup.transport;
-  const engine = startEngine({ ...setup, transport, remembered, keepUp: true, showsHealth: true });
+  const engine = startEngine({ ...setup, transport, remembered, keepUpdated: true, showsHealth: true });
   const isNoted = setup.faults === null && !isSwitched;
-  const start = isNoted ? describeStart(userPlaces(), program.flags, setup.settings, setup.transport) : null;
+  const start = isNoted ? describeStart(getHostEnvironment(), program.flags, setup.settings, setup.transport) : null;
   engine.beforeStop(async () => {
     if (start) await noteStart(start, toKeep(engine.store.getState(), Date.now()));
   });
@@ -156,9 +156,8 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   const engine = await begin({ ...showing, asked: initialRequests }, remembered.nodes, surface);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
-  const { openUpgrade, openPageSources, createExporter, startForeground, keepUpReleases, showReleases } = await import(
-    './sources.ts'
-  );
+  const { openUpgrade, openPageSources, createExporter, startForegroundProgram, keepUpReleases, showReleases } =
+    await import('./sources.ts');
   await setImmediate();
   const { startScreen, formatExitMessage } = await import('./screen.ts');
   const opened = openUpgrade(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
@@ -173,11 +172,11 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     archive: engine.archive,
     onShowLogs: engine.logTail.show,
     readContainers: engine.readContainers,
-    takeAway: (handOver) => {
+    exporter: (handOver) => {
       const takeAway = createExporter({
-        places: userPlaces(),
+        places: getHostEnvironment(),
         temporaryFolder: tmpdir(),
-        start: startForeground,
+        start: startForegroundProgram,
         write: (sequence) => process.stdout.write(sequence),
         handOver: (callback) => shutdown.withInterruptsIgnored(() => handOver(callback)),
       });
@@ -234,12 +233,12 @@ export async function showClusters(first: Showing, surface: Surface): Promise<vo
   for (let showing = first; ; ) {
     const { setup } = showing;
     const chosen = Promise.withResolvers<string>();
-    const endPart = shutdown.beginPart();
+    const endPart = shutdown.startScope();
     shutdown.onCleanUp('files', setup.leave);
     await showCluster(showing, surface, chosen.resolve);
     const context = await chosen.promise;
     // This returns to the alternate screen, so that the shell is not shown while the next cluster opens.
-    shutdown.onCleanUp('screen', () => viewTerminal.terminal.stdout.write(entering));
+    shutdown.onCleanUp('screen', () => viewTerminal.terminal.stdout.write(enterAltScreenSequence));
     await endPart();
     showing = await openOther(setup, context);
   }

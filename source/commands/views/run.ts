@@ -10,7 +10,7 @@ import { isNamed } from '../../program/recovery/work.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { plainTable, wrapWords } from '../../text/width.ts';
+import { formatPlainTable, wrapWords } from '../../text/width.ts';
 import { doctorReport } from '../../views/doctor.ts';
 import { driftView } from '../../views/drift/drift.ts';
 import { etcdView } from '../../views/etcd.ts';
@@ -55,7 +55,7 @@ function formatSection(section: ReportSection): readonly string[] {
   if (rows.length === 0 && none !== '') return [none];
   if (section.isList) return listLines(section);
   const titles = section.columns.map(({ title }) => title);
-  const table = plainTable(
+  const table = formatPlainTable(
     [titles, ...rows.map(({ cells }) => cells)],
     section.columns.map(({ align }) => align),
   );

@@ -119,7 +119,7 @@ function describeServiceSuccess(service: Service, verb: ServiceVerb, observation
 
 function running(service: Service, verb: ServiceVerb, observation: StepEvaluationContext): Judgement {
   const { id, state, health } = service;
-  const { forLog = logHint() } = observation;
+  const { logHint: forLog = logHint() } = observation;
   const isOld = isOlder(service, observation);
   if (hasServiceFailed(service) && !isOld) return never(`${id} failed: ${formatLastEvent(service)}; ${forLog}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
@@ -242,7 +242,7 @@ export function judge(request: ActionRequest, step: ActionStep, observation: Ste
   }
 }
 
-/** `forLog` tells the user how to open the service's log. */
+/** `logHint` tells the user how to open the service's log. */
 export function describeStepTimeout(
   request: ActionRequest,
   last: Judgement,

@@ -138,7 +138,11 @@ function ended(state: ActionState, end: CommandEnd, now: number): ActionAdvance 
   return { state: next, effects: [{ type: 'watch', ticket, step, lost, startedAt: startedAt ?? now }] };
 }
 
-function watched(state: ActionState, { isSo, words }: ActionEventOfType<'watched'>, now: number): ActionAdvance {
+function watched(
+  state: ActionState,
+  { isGoalReached: isSo, words }: ActionEventOfType<'watched'>,
+  now: number,
+): ActionAdvance {
   if (!isSo) return stay(failed(state, [words], now));
   return toNext(withOwn(state, { state: 'done', words, endedAt: now }));
 }

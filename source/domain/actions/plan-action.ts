@@ -33,7 +33,7 @@ function getActionTitle(request: ActionRequest): string {
     case 'drain':
       return `${request.kind} a node`;
     case 'uncordon':
-      return request.isAnyones ? 'uncordon a node' : 'uncordon nodes that a run left cordoned';
+      return request.includesManualCordons ? 'uncordon a node' : 'uncordon nodes that a run left cordoned';
     case 'wipe etcd':
       return request.isApart ? 'wipe its ETCD partition' : 'wipe EPHEMERAL: etcd, local volumes and images';
     case 'restore etcd':
@@ -60,7 +60,7 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
     case 'drain':
       return [planDrain(input, request.address)];
     case 'uncordon':
-      return request.addresses.map((address) => planUncordon(input, address, request.isAnyones ?? false));
+      return request.addresses.map((address) => planUncordon(input, address, request.includesManualCordons ?? false));
     case 'wipe etcd':
       return [planWipeEtcd(input, request)];
     case 'restore etcd':

@@ -55,7 +55,7 @@ export interface StepEvaluationContext {
   /** The time that the service has been in its current state. */
   readonly heldMs: number;
   /** Tells the user how to open the service's log. The default names the key of the live view. */
-  readonly forLog?: string | undefined;
+  readonly logHint?: string | undefined;
 }
 
 export const so = (text: string): Judgement => ({ is: 'so', words: text });

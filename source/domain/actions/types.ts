@@ -23,8 +23,8 @@ export type ActionRequest =
   | { readonly kind: 'delete node'; readonly name: string }
   /** Both use the Kubernetes API, as kubectl does. A drain also cordons the node. */
   | { readonly kind: 'cordon' | 'drain'; readonly address: string }
-  /** Removes the cordons that talos-tui runs left behind, or any cordon if `isAnyones` is set. */
-  | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly isAnyones?: boolean }
+  /** Removes the cordons that talos-tui runs left behind, or any cordon if `includesManualCordons` is set. */
+  | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly includesManualCordons?: boolean }
   /**
    * Wipes a control plane's etcd data for a restore. `isApart` means that the data has its own partition. If
    * `isCorrupt` (a leader exists, but no sound data), the step ends as soon as the machine goes down, so that the next
@@ -118,7 +118,7 @@ export type ActionEvent =
   | { readonly type: 'outdated'; readonly ticket: number }
   | { readonly type: 'ended'; readonly ticket: number; readonly end: CommandEnd }
   /** Watching has ended, because the goal was reached or the time ran out. */
-  | { readonly type: 'watched'; readonly ticket: number; readonly isSo: boolean; readonly words: string }
+  | { readonly type: 'watched'; readonly ticket: number; readonly isGoalReached: boolean; readonly words: string }
   /** This event reports what the step is waiting for. */
   | { readonly type: 'told'; readonly ticket: number; readonly words: string }
   | { readonly type: 'retried' }

@@ -37,7 +37,7 @@ function taintFor(old: OldForm, { role, isFirst, earlier }: Context) {
   const wasOpen = isFirst || (before[0] ?? before[1]) === true;
   const isWritten = earlier.values('machine.nodeTaints').some((one) => isFields(one) && ofControlPlane in one);
   if (isWritten && isOpen !== wasOpen) refuseSplit(old, `the taint ${ofControlPlane}`);
-  const isOwn = old.at('machine.nodeTaints').in(ofControlPlane).isThere;
+  const isOwn = old.at('machine.nodeTaints').in(ofControlPlane).isPresent;
   if (isOpen) return wasOpen || isOwn ? undefined : { $patch: 'delete' };
   return wasOpen || isOwn ? 'NoSchedule' : undefined;
 }
@@ -90,7 +90,7 @@ const ofKubelet: Subsystem = {
       );
     }
     const providers = 'machine.kubelet.credentialProviderConfig';
-    if (old.at(providers).isThere && earlier.values(providers).length > 0) refuseSplit(old, providers);
+    if (old.at(providers).isPresent && earlier.values(providers).length > 0) refuseSplit(old, providers);
     return [
       ...document('KubeletConfig', {
         image: given(kubelet.take('image')),
@@ -112,7 +112,7 @@ function convertCni(old: OldForm, context: Context): readonly NewDocument[] {
   const flannel = same(cni.in('flannel'), 'extraArgs', 'kubeNetworkPoliciesEnabled');
   const manifests = cniManifests(old, context);
   // Workers do not use the CNI settings. They reject the new document, but ignore its deletion.
-  if (role === 'worker' || !(isFirst || cni.isThere)) return [];
+  if (role === 'worker' || !(isFirst || cni.isPresent)) return [];
   if (name === 'flannel') {
     if (role === null) old.refuse('cluster.network.cni is for control planes, but this file is also for workers');
     return [...document('KubeFlannelCNIConfig', { backendType: 'vxlan', backendPort: 4789, ...flannel }), ...manifests];
@@ -149,7 +149,7 @@ const ofClusterNetwork: Subsystem = {
 function authorityFor(old: OldForm, { earlier }: Context): NewDocument['content'] {
   const own = old.at('cluster.ca');
   const [cert, key] = [pemIn(old, own, 'crt'), pemIn(old, own, 'key')];
-  if (own.isThere && earlier.values('cluster.ca').length > 0) refuseSplit(old, 'cluster.ca');
+  if (own.isPresent && earlier.values('cluster.ca').length > 0) refuseSplit(old, 'cluster.ca');
   if (own.value !== null && cert === undefined) old.refuse('cluster.ca has no certificate');
   const others = old
     .at('cluster.acceptedCAs')
@@ -175,7 +175,7 @@ export const ofKubernetes: readonly Subsystem[] = [
   {
     name: 'static-pods',
     takes: ['machine.pods'],
-    isTogether: true,
+    canCoexist: true,
     makes: (old) =>
       old
         .at('machine.pods')
@@ -230,7 +230,7 @@ export const ofKubernetes: readonly Subsystem[] = [
     makes(old, { role, others, has }) {
       // Every control plane has a service account. If these files lack it, it may still be in the old form.
       const isAccountKnown =
-        old.at('cluster.serviceAccount').isThere ||
+        old.at('cluster.serviceAccount').isPresent ||
         others.values('cluster.serviceAccount').length > 0 ||
         [has, others.has].some((found) => found('KubeServiceAccountConfig'));
       if (role !== 'worker' && !isAccountKnown) {

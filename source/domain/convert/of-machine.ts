@@ -78,7 +78,7 @@ function registryFor(old: OldForm, registry: OldSection, earlier: OtherFiles): r
   const [auth, tls] = [registry.in('auth'), registry.in('tls')];
   const identity = tls.in('clientIdentity');
   const hasTls = (all: unknown): boolean => isFields(all) && valueIn(all, [name, 'tls']) !== undefined;
-  if (tls.isThere && earlier.values('machine.registries.config').some(hasTls))
+  if (tls.isPresent && earlier.values('machine.registries.config').some(hasTls))
     refuseSplit(old, formatFieldPath(tls.path));
   const login = group(same(auth, 'username', 'password', 'auth', 'identityToken'));
   if ([login?.username, login?.auth, login?.identityToken].filter(Boolean).length > 1) {
@@ -127,7 +127,7 @@ const ofEncryption: Subsystem = {
 const ofModules: Subsystem = {
   name: 'kernel-modules',
   takes: ['machine.kernel.modules'],
-  isTogether: true,
+  canCoexist: true,
   makes: (old, { earlier }) =>
     old
       .at('machine.kernel.modules')
@@ -148,7 +148,7 @@ const moved = (
   place: string,
   kind: string,
   field: string,
-  more: Pick<Subsystem, 'isTogether'> = {},
+  more: Pick<Subsystem, 'canCoexist'> = {},
 ): Subsystem => ({
   name,
   takes: [place],
@@ -158,11 +158,11 @@ const moved = (
 
 /** These rules cover the operating system except its network (types/runtime, types/cri and types/block). */
 export const ofMachine: readonly Subsystem[] = [
-  moved('sysctls', 'machine.sysctls', 'SysctlConfig', 'params', { isTogether: true }),
-  moved('sysfs', 'machine.sysfs', 'SysfsConfig', 'params', { isTogether: true }),
+  moved('sysctls', 'machine.sysctls', 'SysctlConfig', 'params', { canCoexist: true }),
+  moved('sysfs', 'machine.sysfs', 'SysfsConfig', 'params', { canCoexist: true }),
   ofModules,
   moved('udev', 'machine.udev.rules', 'UdevRulesConfig', 'rules'),
-  moved('environment', 'machine.env', 'EnvironmentConfig', 'variables', { isTogether: true }),
+  moved('environment', 'machine.env', 'EnvironmentConfig', 'variables', { canCoexist: true }),
   {
     name: 'runtime-spec',
     takes: [runtimeSpec],
@@ -174,7 +174,7 @@ export const ofMachine: readonly Subsystem[] = [
   {
     name: 'files',
     takes: ['machine.files'],
-    isTogether: true,
+    canCoexist: true,
     makes: (old, { earlier }) =>
       old
         .at('machine.files')

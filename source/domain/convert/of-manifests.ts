@@ -69,7 +69,7 @@ export const cniManifests = (old: OldForm, context: Context): readonly NewDocume
 export const ofManifests: Subsystem = {
   name: 'manifests',
   takes: [extra, headers, inline],
-  isTogether: true,
+  canCoexist: true,
   // The network plugin may stay in the old form, and then still needs the headers.
   keeps: (old, { others }) => ([old.at(cni).value ?? [], ...others.values(cni)].flat().length > 0 ? [headers] : []),
   makes(old, context) {

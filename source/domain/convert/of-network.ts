@@ -49,7 +49,7 @@ export const ofNetwork: readonly Subsystem[] = [
   {
     name: 'hosts',
     takes: [`${network}.extraHostEntries`],
-    isTogether: true,
+    canCoexist: true,
     makes: (old) =>
       old
         .at(`${network}.extraHostEntries`)

@@ -27,7 +27,7 @@ export type Content =
 export interface OldSection {
   readonly path: FieldPath;
   /** This is true even if the key has no value. */
-  readonly isThere: boolean;
+  readonly isPresent: boolean;
   /** This is null if the section is missing or has no value. */
   readonly value: unknown;
   /** Consumes a field so that it can be copied as written. Returns undefined if it is missing. */
@@ -88,7 +88,7 @@ export function openOldForm(main: Fields): OldForm {
     };
     return {
       path,
-      isThere: sectionValue !== undefined,
+      isPresent: sectionValue !== undefined,
       value: sectionValue ?? null,
       read,
       take(name) {

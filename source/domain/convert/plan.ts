@@ -20,7 +20,7 @@ export interface ConvertedMachine {
 }
 
 export interface PlannedFile extends FolderFile {
-  readonly doubts?: readonly Doubt[];
+  readonly uncertainties?: readonly Doubt[];
   /** A program generates the file, so its name means nothing to the user. */
   readonly isGenerated?: true;
 }
@@ -67,7 +67,7 @@ function findTalhelperBlocker({ documents }: Attempt, users: readonly ConvertedM
 }
 
 function findUncertaintyBlocker(one: Attempt, files: readonly PlannedFile[]): Cause | null {
-  for (const { file, doubts } of files) {
+  for (const { file, uncertainties: doubts } of files) {
     const doubt = doubts?.find((candidate) => isInDoubt(one, candidate));
     if (doubt) return { file, reason: doubt.reason };
   }
@@ -122,7 +122,7 @@ function findOtherFileBlocker(part: Part, its: readonly Part[], { files }: Conve
       stays(one) &&
       one.subsystem === part.subsystem &&
       // If both forms may coexist, an earlier file is no blocker, because the new form and the later file both win.
-      !(one.subsystem.isTogether && at(one) < at(part)),
+      !(one.subsystem.canCoexist && at(one) < at(part)),
   );
   return other?.cause ?? null;
 }
@@ -230,7 +230,7 @@ export function planConversion(
       const isNamed = cause.file !== file.file && !files.find((one) => one.file === cause.file)?.isGenerated;
       return [{ subsystem: name, reason: isNamed ? `${cause.reason} (${cause.file})` : cause.reason }];
     });
-    for (const doubt of file.doubts ?? []) {
+    for (const doubt of file.uncertainties ?? []) {
       const unseen = subsystemsIn(doubt).filter((name) => !staying.some((one) => one.subsystem === name));
       staying.push(...unseen.map((subsystem) => ({ subsystem, reason: doubt.reason })));
     }

@@ -45,7 +45,7 @@ export interface Subsystem {
   /** The first Talos minor version that supports the subsystem, if its document kinds do not imply it. */
   readonly since?: string;
   /** Talos accepts both forms together, and the new form takes precedence. */
-  readonly isTogether?: true;
+  readonly canCoexist?: true;
   /** Workers reject the subsystem's documents. */
   readonly isForControlPlanes?: true;
   /** Describes how behaviour would change. If set, the subsystem is converted only when the user names it. */

@@ -168,8 +168,8 @@ export interface DeployFile {
   readonly text: string;
   /** The text that would be replaced, or null if the file is new or unchanged. */
   readonly before: string | null;
-  readonly isThere: boolean;
+  readonly isPresent: boolean;
 }
 
-export const isNew = ({ isThere }: DeployFile): boolean => !isThere;
+export const isNew = ({ isPresent: isThere }: DeployFile): boolean => !isThere;
 export const isChanged = ({ before }: DeployFile): boolean => before !== null;

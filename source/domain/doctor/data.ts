@@ -91,7 +91,7 @@ export function dataChecks(
       ...findingsOfKind(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
       ...findingsOfKind(
         system.id,
-        notice.filter(({ isPressing }) => isPressing && !isPlanned),
+        notice.filter(({ isUrgent: isPressing }) => isPressing && !isPlanned),
         { name: 'storage', gravity: 'warning' },
       ),
     ]);

@@ -105,7 +105,9 @@ function joinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFind
     node: node.address,
     gravity: isLate && since !== null ? 'bad' : 'warning',
     text:
-      since === null ? `its etcd member ${learnerProblem.says}, without a vote` : 'its etcd has not joined the others',
+      since === null
+        ? `its etcd member ${learnerProblem.wording}, without a vote`
+        : 'its etcd has not joined the others',
     next: isLate
       ? 'Check its etcd log, and that it and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,
@@ -133,7 +135,7 @@ function memberFindings(
   const preparing = preparesSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const about = (
-    { says, ...problem }: EtcdMemberProblem,
+    { wording: says, ...problem }: EtcdMemberProblem,
     rest: Pick<DoctorFinding, 'key' | 'opens'>,
   ): DoctorFinding => ({
     ...problem,
@@ -168,7 +170,7 @@ function memberFindings(
     const text = 'the request for its etcd status timed out';
     return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, evidenceLogs: [] }];
   }
-  const stranger = { text: problem.says, next: 'Check its etcd log.' };
+  const stranger = { text: problem.wording, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];
 }

@@ -41,12 +41,12 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
 export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
   /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
-  readonly says: string;
+  readonly wording: string;
 }
 
 export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
   name: 'etcd-alarm',
-  says: `alarm ${alarm}`,
+  wording: `alarm ${alarm}`,
   next: alarmAdvice(alarm),
   ...(alarm === 'NOSPACE' &&
     address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { does: 'defragment' } }),
@@ -54,7 +54,7 @@ export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMe
 
 export const learnerProblem: EtcdMemberProblem = {
   name: 'etcd-join',
-  says: 'is a learner',
+  wording: 'is a learner',
   next: 'It becomes a voting member on its own once it has caught up.',
 };
 
@@ -64,7 +64,7 @@ export const learnerProblem: EtcdMemberProblem = {
  */
 export function memberIllness(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
   const says = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
-  const problem = { name: 'etcd-member', says } as const;
+  const problem = { name: 'etcd-member', wording: says } as const;
   if (hasStatus) {
     return { ...problem, next: 'Wait until it catches up; if it does not, check its log.' };
   }
@@ -85,7 +85,7 @@ function nameMemberProblem(
   member: NamedMemberProblem['member'],
   problem: EtcdMemberProblem,
   kind: string,
-  text = `member ${member.name} ${problem.says}`,
+  text = `member ${member.name} ${problem.wording}`,
 ): NamedMemberProblem {
   return {
     ...problem,
@@ -113,7 +113,7 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
         member,
         { ...problem, next },
         alarm,
-        `${problem.says} ${alarmPlace(raised, member.name)}`,
+        `${problem.wording} ${alarmPlace(raised, member.name)}`,
       );
     }),
     ...all
@@ -177,7 +177,7 @@ export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
   const findings = listEtcdMemberProblems(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
     .map(
-      ({ name, next, sentence, member, says }): DoctorFinding => ({
+      ({ name, next, sentence, member, wording: says }): DoctorFinding => ({
         name,
         key: `etcd:${says}:${member.id}`,
         node: null,

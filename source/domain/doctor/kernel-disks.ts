@@ -124,7 +124,7 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed:
   const open = ofLastMinutes(unmended, disk.use === 'system' || disk.isMounted ? Infinity : day, diagnosed);
   // A port that never had a working disk is disabled at every boot.
   const dead = only(after(open, 'mounted'), 'dead').filter(
-    ({ isOfBoot, device }) => !isOfBoot || device.startsWith('nvme'),
+    ({ isDuringBoot: isOfBoot, device }) => !isOfBoot || device.startsWith('nvme'),
   );
   const stopped = only(open, 'stopped').slice(0, 1);
   const [stop] = stopped;
@@ -150,7 +150,9 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed:
 /** Detects errors and resets of a disk that still works. */
 function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): DiskVerdict | null {
   // The kernel resets ports, and reads from empty card readers, while it probes them.
-  const faults = all.filter(({ isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'));
+  const faults = all.filter(
+    ({ isDuringBoot: isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'),
+  );
   const errors = ofLastMinutes(only(faults, 'error'), day, diagnosed);
   const resets = ofLastMinutes(only(faults, 'reset'), 30, diagnosed);
   const verdict = (what: string, proof: readonly DiskMessage[]): DiskVerdict => ({

@@ -12,7 +12,7 @@ export interface KernelMessage {
   readonly level: Level;
   readonly text: string;
   /** The kernel was still probing the hardware, when even healthy machines log errors. */
-  readonly isOfBoot: boolean;
+  readonly isDuringBoot: boolean;
 }
 
 /** Runs `read` once per log, because the doctor re-evaluates the same log whenever the live view changes. */
@@ -40,7 +40,7 @@ export const parseKernelMessages = oncePerLog((lines: readonly string[]): readon
   // Once the ring buffer has wrapped around, the boot messages are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;
   return messages
-    .map((one) => ({ ...one, isOfBoot: one.at >= bootAt && one.at - bootAt < probingMs }))
+    .map((one) => ({ ...one, isDuringBoot: one.at >= bootAt && one.at - bootAt < probingMs }))
     .toSorted((a, b) => a.at - b.at);
 });
 

@@ -35,8 +35,8 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
     const complaint = kernelErrorRules.find(({ words }) => words.test(message.text));
     if (complaint) {
       const subject = complaint.words.exec(message.text)?.slice(1).find(Boolean) ?? '';
-      if (complaint.atBoot || !message.isOfBoot) known.push({ ...message, complaint, subject });
-    } else if (message.level >= warning && !message.isOfBoot) {
+      if (complaint.atBoot || !message.isDuringBoot) known.push({ ...message, complaint, subject });
+    } else if (message.level >= warning && !message.isDuringBoot) {
       if (![isKernelNoise, isAboutDisk, isMemoryKill].some((is) => is(message))) unknown.push(message);
     }
   }

@@ -20,7 +20,7 @@ interface StuckPod {
   readonly reason: string;
   readonly message: string;
   /** Whether the failure may be caused by the machine rather than by the application. */
-  readonly isOfMachine: boolean;
+  readonly isMachineRelated: boolean;
   /** This is false for system pods, which have their own findings. */
   readonly isApplication: boolean;
 }
@@ -95,7 +95,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
         since: at,
         reason: lastEvent?.reason ?? '',
         message,
-        isOfMachine: needsMachine(own, message),
+        isMachineRelated: needsMachine(own, message),
         isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
       },
     ];
@@ -109,7 +109,7 @@ const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>)
 
 function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
   const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;
-  if (pods.some(({ isOfMachine }) => isOfMachine)) return true;
+  if (pods.some(({ isMachineRelated: isOfMachine }) => isOfMachine)) return true;
   if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
   if (!runs(state)) return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
   return workloads >= 3;

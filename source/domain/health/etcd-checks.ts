@@ -33,7 +33,7 @@ function memberProblemFindings(
 ): readonly HealthFinding[] {
   return listEtcdMemberProblems(etcd)
     .filter(({ name }) => names.includes(name))
-    .map(({ name, says, member, ...problem }) =>
+    .map(({ name, wording: says, member, ...problem }) =>
       healthFinding(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${says}`,

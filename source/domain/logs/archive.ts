@@ -33,7 +33,7 @@ export interface LogArchive {
   /** The mark gets the sort time of the previous line. */
   mark(ring: LogRing, mark: LogMark): void;
   /** Replaces a mark that is still retained, e.g. if a gap turns out to be a reboot. */
-  remark(ring: LogRing, line: number, mark: LogMark): void;
+  replaceMark(ring: LogRing, line: number, mark: LogMark): void;
 }
 
 const maxChunkBytes = 256 * 1024;
@@ -110,6 +110,6 @@ export function createArchive(memoryBytes: number): LogArchive {
       change(ring, (own) => own.appendMark(mark));
       makeRoom();
     },
-    remark: (ring, line, mark) => change(ring, (own) => own.remark(line, mark)),
+    replaceMark: (ring, line, mark) => change(ring, (own) => own.replaceMark(line, mark)),
   };
 }

@@ -6,7 +6,7 @@ export interface Pattern {
   /** The regex is global and multiline, so one run searches many lines. Set `lastIndex` before each use. */
   readonly regex: RegExp;
   /** Whether the regex expects lower-case text (see `prepareSearchText`). */
-  readonly lowers: boolean;
+  readonly needsLowerCase: boolean;
   /** The length of the search text, or 0 for a regular expression. */
   readonly length: number;
 }
@@ -30,7 +30,7 @@ export function readPattern(text: string): Pattern | Problem | null {
 export function regexPattern(source: string): Pattern | Problem {
   const read = readRegex(source);
   if ('problem' in read) return read;
-  return { regex: read.regex, lowers: !read.isCaseSensitive, length: 0 };
+  return { regex: read.regex, needsLowerCase: !read.isCaseSensitive, length: 0 };
 }
 
 /** Searches for the literal text, even if it has slashes. Returns null for an empty text. */
@@ -39,11 +39,11 @@ export function textPattern(text: string): Pattern | null {
   const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
   // Text without alternatives cannot backtrack, so V8's own case-insensitive mode is safe here.
   const flags = /\p{Lu}/u.test(text) ? 'gm' : 'gim';
-  return { regex: new RegExp(escaped, flags), lowers: false, length: text.length };
+  return { regex: new RegExp(escaped, flags), needsLowerCase: false, length: text.length };
 }
 
 /** Converts the text to the form that the pattern's regex expects, without changing any offsets. */
-export function prepared({ lowers }: Pattern, text: string): string {
+export function prepared({ needsLowerCase: lowers }: Pattern, text: string): string {
   if (!lowers) return text;
   // Lower-casing turns İ into two characters and K (Kelvin) into an ASCII letter, so leave both unchanged.
   return /[\u0130\u212a]/u.test(text)

@@ -57,7 +57,7 @@ export interface OwnedRing extends LogRing {
   append(bytes: Uint8Array, from: number, to: number, at: number | null, level: LineLevel, arrivedAt: number): void;
   appendMark(mark: LogMark): void;
   /** Does nothing if the line is not retained or is not a mark. */
-  remark(line: number, mark: LogMark): void;
+  replaceMark(line: number, mark: LogMark): void;
   /** Drops the oldest chunk, or its older half if it is the only one. */
   dropOldest(): void;
   clear(): void;
@@ -138,7 +138,7 @@ export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
       marks.set(contents.next, mark);
       push(contents, chunkBytes, noBytes, 0, 0, contents.lastTime ?? mark.to, markLevel);
     },
-    remark: (line, mark) => {
+    replaceMark: (line, mark) => {
       if (marks.has(line)) marks.set(line, mark);
     },
     dropOldest: () => dropOldest(contents),

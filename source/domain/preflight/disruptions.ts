@@ -62,7 +62,7 @@ export interface DisruptionBudget {
   readonly currentHealthy: number;
   readonly desiredHealthy: number;
   /** With `unhealthyPodEvictionPolicy: AlwaysAllow`, pods that are not ready can always be evicted. */
-  readonly letsUnhealthyGo: boolean;
+  readonly canEvictUnhealthy: boolean;
 }
 
 interface KubernetesState {
@@ -88,11 +88,11 @@ function refusing(pod: Pod, budgets: readonly DisruptionBudget[]): readonly Disr
   const [budget] = its;
   if (budget === undefined || its.length > 1) return its;
   const isMet = budget.desiredHealthy > 0 && budget.currentHealthy >= budget.desiredHealthy;
-  const mayGo = budget.disruptionsAllowed > 0 || (!pod.isReady && (budget.letsUnhealthyGo || isMet));
+  const mayGo = budget.disruptionsAllowed > 0 || (!pod.isReady && (budget.canEvictUnhealthy || isMet));
   return mayGo ? [] : [budget];
 }
 
-export function evictionRemedy({ isForGood = false }: BlockedEviction): string {
+export function evictionRemedy({ isIrreversible: isForGood = false }: BlockedEviction): string {
   return isForGood
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';
@@ -117,7 +117,7 @@ export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): Ku
       node: pod.node,
       pod: `${pod.namespace}/${pod.name}`,
       budget,
-      ...(isForGood && { isForGood }),
+      ...(isForGood && { isIrreversible: isForGood }),
     });
   }
   const places = computePodDestinations(nodes, evicted);

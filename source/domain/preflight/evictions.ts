@@ -20,7 +20,7 @@ export function heldEvictions(
         hazards.some((one) => one.node === node && one.budget === budget && one.status === 'blocked'),
     );
   const usualRemedy = (eviction: BlockedEviction): string =>
-    systems.length === storage.length || eviction.isForGood
+    systems.length === storage.length || eviction.isIrreversible
       ? evictionRemedy(eviction)
       : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${evictionRemedy(eviction)}`;
   return blocked

@@ -116,7 +116,7 @@ export interface BlockedEviction {
   /** This names the disruption budget, e.g. "default/web". */
   readonly budget: string;
   /** This is true if the pod has several budgets. Kubernetes never evicts such a pod. */
-  readonly isForGood?: boolean;
+  readonly isIrreversible?: boolean;
 }
 
 /** This says where the pods of a drained node can move. */

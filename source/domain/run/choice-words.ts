@@ -96,7 +96,8 @@ export function describeDrainDelay(
       return `${pod} ${wait}${reasons.length > 0 ? `: ${reasons.join('; ')}` : ''}`;
     });
   const stuck = blocked.find(
-    ({ pod, isForGood }) => isForGood && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),
+    ({ pod, isIrreversible: isForGood }) =>
+      isForGood && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),
   );
   const [wait = '', ...others] = options;
   const first = stuck ? `Waiting does not help: ${evictionRemedy(stuck)}.` : wait;

@@ -75,7 +75,7 @@ const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned'
 
 function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
   const { condition, needsReboot } = turn.own;
-  const { wanted, mayRetry, mayRollBack } = kinds[turn.task.kind];
+  const { wanted, canRetry: mayRetry, canRollBack: mayRollBack } = kinds[turn.task.kind];
   // If the node reached its target late, checking it once more is enough.
   const isThere = condition === wanted;
   const isCordonLeft = state.step !== null && isCordonOurs(turn.own);

@@ -112,7 +112,7 @@ export function describeCondition(
     seen = null,
   }: ConditionContext = {},
 ): ConditionText {
-  const describe: ConditionDescriber = kinds[task].says?.[condition] ?? says[condition];
+  const describe: ConditionDescriber = kinds[task].wording?.[condition] ?? says[condition];
   const [heading, ...sentences] = describe(node, { action, installed, seen }, actions[task].noun);
   const isFalse =
     isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);

@@ -24,7 +24,7 @@ const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterS
 const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => lastValue(getDetail('kernelLog')) ?? [];
 
 const lastBootMessage = (diagnosed: DiagnosedNode) =>
-  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isOfBoot }) => isOfBoot);
+  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isDuringBoot: isOfBoot }) => isOfBoot);
 
 /**
  * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log

@@ -200,7 +200,7 @@ interface NodeStepsInput {
   readonly state: RunState;
   /** This is the progress of the last talosctl process that was followed. */
   readonly step: { readonly ticket: number; readonly told: ReportedProgress } | null;
-  readonly sightings: NodeMilestoneTimes | null;
+  readonly milestones: NodeMilestoneTimes | null;
 }
 
 /** Returns the steps that talosctl is expected to report, for use before it has printed any. */
@@ -233,7 +233,7 @@ function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedPr
  * Combines talosctl's report with the observations of the current node. At most one row is running, and none once the
  * step is over. The list is empty if nothing was started on the node.
  */
-export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput): readonly StepRow[] {
+export function nodeSteps({ state, step: followed, milestones: sightings }: NodeStepsInput): readonly StepRow[] {
   const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step || turn.own.starts === 0) return [];
   const reported = followed?.ticket === step.ticket ? followed.told : null;

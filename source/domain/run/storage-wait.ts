@@ -137,7 +137,7 @@ const nothing: StorageBlockerScope = { hazards: () => false, damages: false, abs
 
 /** The drain itself degrades data and stops data that has no other copy. This returns the damage beyond that. */
 function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]): readonly Damage[] {
-  const { gravity, subject, problem, extent = 0, lostOn = [] } = damage;
+  const { gravity, subject, problem, extent = 0, lostCopyNodes: lostOn = [] } = damage;
   if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
   if (gravity === 'unavailable' || problem !== undefined) return [damage];
   // Longhorn keeps a failed replica for a while after building a new one, so only the surplus is certain.

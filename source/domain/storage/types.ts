@@ -22,11 +22,11 @@ export interface Damage extends Concern {
    */
   readonly problem?: string;
   /** The damage needs attention even if no copy is missing, e.g. because volumes stall or soon will. */
-  readonly isPressing?: true;
+  readonly isUrgent?: true;
   /** A higher number is worse, e.g. more missing replicas. It does not change as a rebuild progresses. */
   readonly extent?: number;
   /** Lists the node of each failed copy, if known, to tell the effects of a drain from other failures. */
-  readonly lostOn?: readonly string[];
+  readonly lostCopyNodes?: readonly string[];
   readonly isRebuilding?: true;
 }
 

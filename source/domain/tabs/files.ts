@@ -32,7 +32,7 @@ export interface Folder {
   readonly isFolder: boolean;
   readonly entries: readonly FileEntry[];
   /** This is true if talosctl also reported a read error, for this directory or another node in the request. */
-  readonly mayLack: boolean;
+  readonly mayBeIncomplete: boolean;
 }
 
 /** This many directory levels are requested at once, since Talos scans every file below the path anyway. */
@@ -43,7 +43,7 @@ export interface Usage {
   /** The names are relative to PATH, e.g. "lib/containerd". PATH itself is ".". */
   readonly folders: readonly { readonly name: string; readonly bytes: number }[];
   /** This is true if talosctl also reported a read error. */
-  readonly mayLack: boolean;
+  readonly mayBeIncomplete: boolean;
 }
 
 /** Returns a normalised absolute path. Relative input is resolved against `folder`. */

@@ -8,7 +8,7 @@ export interface ContainerReport {
   /** This is the reason why the container is not running, e.g. "ImagePullBackOff", or null if it is. */
   readonly waiting: string | null;
   /** An example is "OOMKilled". It is null if the container has never exited. */
-  readonly lastEnd: string | null;
+  readonly lastExitReason: string | null;
   readonly memoryLimitBytes: number | null;
   readonly cpuLimitCores: number | null;
 }
@@ -66,11 +66,11 @@ export const byLoad = (a: PodUse | undefined, b: PodUse | undefined): number =>
 export function sumContainerReports(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
   const limit = (limits: readonly (number | null)[]): number | null =>
     limits.length === 0 || limits.includes(null) ? null : sumValues(limits.map(Number));
-  const ends = containers.flatMap(({ lastEnd }) => lastEnd ?? []);
+  const ends = containers.flatMap(({ lastExitReason: lastEnd }) => lastEnd ?? []);
   return {
     restarts: sumValues(containers.map(({ restarts }) => restarts)),
     waiting: containers.find(({ waiting }) => waiting !== null)?.waiting ?? null,
-    lastEnd: ends.find((end) => end === 'OOMKilled') ?? ends[0] ?? null,
+    lastExitReason: ends.find((end) => end === 'OOMKilled') ?? ends[0] ?? null,
     memoryLimitBytes: limit(containers.map(({ memoryLimitBytes }) => memoryLimitBytes)),
     cpuLimitCores: limit(containers.map(({ cpuLimitCores }) => cpuLimitCores)),
   };

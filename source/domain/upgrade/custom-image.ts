@@ -41,7 +41,7 @@ function amountsTo(installer: Installer | null): string | null {
 }
 
 function extensionsAfter({ installer, running }: Given): ImageChoice['extensionsAfter'] {
-  const { extensions, schematic, isOwnBuild } = running;
+  const { extensions, schematic, isCustomImage: isOwnBuild } = running;
   const after = amountsTo(installer);
   if (extensions === null) return after !== null && after === schematic ? 'kept' : 'unknown';
   if (after === null) return 'unknown';
@@ -126,7 +126,7 @@ function nameRefusal({ reference, installer, version, running }: Given): ImageRe
 /** Rejects an image that may lack extensions or other content that the node has now. */
 function contentRefusal(given: Given): ImageRefusal | null {
   const { installer, running } = given;
-  const { extensions, schematic, isOwnBuild } = running;
+  const { extensions, schematic, isCustomImage: isOwnBuild } = running;
   const after = extensionsAfter(given);
   if (after === 'dropped') {
     return refusal(

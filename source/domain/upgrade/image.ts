@@ -141,7 +141,7 @@ function refusal(reason: string, remedy: string): ImageRefusal {
 
 /** Explains why no image can be derived. The user cannot override this, as there is nothing to install. */
 function findImageBlocker(running: RunningImage, version: string | null): ImageRefusal | null {
-  const { extensions, isOwnBuild, schematic, platform, secureBoot } = running;
+  const { extensions, isCustomImage: isOwnBuild, schematic, platform, secureBoot } = running;
   if (version === null) return refusal('the target version is unknown', 'set it with --to');
   if (platform === 'container')
     return refusal('Talos in a container cannot be upgraded', 'create a new container with the new version');
@@ -272,7 +272,7 @@ export function isAtTarget(input: {
 }
 
 function hasEdits(
-  { schematic, extensions, isOwnBuild }: RunningImage,
+  { schematic, extensions, isCustomImage: isOwnBuild }: RunningImage,
   changes: readonly SchematicChange[],
 ): boolean | null {
   return extensions === null ? null : !isOwnBuild && changeFor(changes, schematic)?.edits.length === 0;
@@ -280,7 +280,7 @@ function hasEdits(
 
 /** Returns null for a custom image, because its name does not reveal its content. */
 function runsInstaller(running: RunningImage, installer: Installer | null): boolean | null {
-  const { schematic, extensions, isOwnBuild, secureBoot } = running;
+  const { schematic, extensions, isCustomImage: isOwnBuild, secureBoot } = running;
   if (installer === null || extensions === null) return null;
   if (installer.schematic !== schematic || isOwnBuild) return false;
   return secureBoot === null ? null : secureBoot === installer.secureBoot;

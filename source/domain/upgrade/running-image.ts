@@ -13,7 +13,7 @@ export interface RunningImage {
   /** Each entry has the form "amd-ucode 20251125". The list is null if it could not be read. */
   readonly extensions: readonly string[] | null;
   /** This is true if the image has extensions but no schematic, so the factory cannot rebuild it. */
-  readonly isOwnBuild: boolean;
+  readonly isCustomImage: boolean;
   /** This is true if the node needs the secure boot variant, and null if that is unknown. */
   readonly secureBoot: boolean | null;
   /** This is false if the node boots with GRUB. A UKI contains its platform (siderolabs/talos, 1.10 and newer). */
@@ -77,7 +77,7 @@ export function runningImage(node: NodeRecord, survey: NodeSurvey): RunningImage
     platform: info?.platform ?? null,
     schematic,
     extensions: read?.list.map((extension) => `${extension.name} ${extension.version}`.trim()) ?? null,
-    isOwnBuild: isOwnBuild(read?.list.length ?? 0, schematic),
+    isCustomImage: isOwnBuild(read?.list.length ?? 0, schematic),
     secureBoot: flavour(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
     // Before 1.10, only secure boot used a UKI (Talos 1.10 documentation, "systemd-boot").
     mayBootUki: security?.bootedWithUki ?? isFrom('1.10', version) !== false,

@@ -1,19 +1,19 @@
-import { onlyLines, scanTemplate } from '../forms/fill.ts';
+import { keepLineBreaks, scanTemplate } from '../forms/fill.ts';
 
 /** Holds a template without its loops and without the conditions that do not hold for all its machines. */
-interface Unconditional {
+interface StrippedTemplate {
   /** The line numbers are the same as in the template. */
   readonly text: string;
   /** These are the legacy field paths or document kinds that were removed. An empty string means everything. */
   readonly places: readonly string[];
 }
 
-const field = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
+const fieldNamePattern = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
 
 /** A list item counts as half a level deeper, because it may have the same indentation as its key. */
 const getIndentDepth = (line: string): number => line.search(/\S/) + (/^\s*-/.test(line) ? 0.5 : 0);
 
-const isEmpty = (line: string): boolean => /^\s*(?:#|$)/.test(line);
+const isBlankOrComment = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
 /** Also returns the numbers of the lines that may not apply. Returns null if the template includes other files. */
 function withoutStatements(
@@ -22,21 +22,21 @@ function withoutStatements(
 ): { lines: readonly string[]; inside: ReadonlySet<number> } | null {
   const segments = scanTemplate(template, new Map());
   if (!segments) return null;
-  const inside = new Set<number>();
+  const conditional = new Set<number>();
   let text = '';
   for (const [at, segment] of segments.entries()) {
     const applies = segment.applies || (certain.length === segments.length && certain[at]);
     const first = text.split('\n').length - 1;
     for (const [index, line] of segment.text.split('\n').entries()) {
-      if (!applies && line.trim() !== '') inside.add(first + index);
+      if (!applies && line.trim() !== '') conditional.add(first + index);
     }
-    text += segment.text + onlyLines(segment.tag);
+    text += segment.text + keepLineBreaks(segment.tag);
   }
-  return { lines: text.split(/\r?\n/), inside };
+  return { lines: text.split(/\r?\n/), inside: conditional };
 }
 
 /** Returns the kind of the document that contains this line, or undefined for the main document. */
-function kindAt(lines: readonly string[], at: number): string | undefined {
+function findDocumentKind(lines: readonly string[], at: number): string | undefined {
   const start = lines.findLastIndex((line, index) => index <= at && line.startsWith('---'));
   const [own = ''] = lines
     .slice(start + 1)
@@ -46,12 +46,12 @@ function kindAt(lines: readonly string[], at: number): string | undefined {
 }
 
 /** Blanks the keys of conditional sections that have lost all their lines. */
-function withoutEmptied(lines: readonly string[], inside: ReadonlySet<number>): readonly string[] {
+function withoutEmptySections(lines: readonly string[], conditional: ReadonlySet<number>): readonly string[] {
   const kept = [...lines];
   let below = 0;
   for (const [index, line] of [...lines.entries()].toReversed()) {
-    if (isEmpty(line)) continue;
-    if (inside.has(index) && !line.startsWith('---') && below <= getIndentDepth(line)) kept[index] = '';
+    if (isBlankOrComment(line)) continue;
+    if (conditional.has(index) && !line.startsWith('---') && below <= getIndentDepth(line)) kept[index] = '';
     else below = line.startsWith('---') ? 0 : getIndentDepth(line);
   }
   return kept;
@@ -61,34 +61,34 @@ function withoutEmptied(lines: readonly string[], inside: ReadonlySet<number>): 
 function getFieldPathsByLine(lines: readonly string[]): readonly (readonly (string | undefined)[])[] {
   let above: { readonly depth: number; readonly name: string | undefined }[] = [];
   return lines.map((line) => {
-    if (isEmpty(line)) return [];
+    if (isBlankOrComment(line)) return [];
     const depth = getIndentDepth(line);
-    above = [...above.filter((one) => one.depth < depth), { depth, name: field.exec(line.trim())?.[1] }];
+    above = [...above.filter((one) => one.depth < depth), { depth, name: fieldNamePattern.exec(line.trim())?.[1] }];
     return above.map(({ name }) => name);
   });
 }
 
 /** Returns true if the line is a template expression that expands to whole fields. */
-const isExpansion = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
+const isExpressionLine = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
 
 /**
  * Finds the path of each conditional line from its indentation, because a template is not yet YAML. A branch that no
  * machine takes also counts, because advice to remove its setting would remove that branch.
  * @param certain - for each segment of the template, whether it applies to all of the template's machines
  */
-export function withoutConditions(template: string, certain: readonly boolean[] = []): Unconditional {
+export function withoutConditions(template: string, certain: readonly boolean[] = []): StrippedTemplate {
   const read = withoutStatements(template, certain);
   if (!read) return { text: '', places: [''] };
   const places = new Set<string>();
   const paths = getFieldPathsByLine(read.lines);
   const kept = read.lines.map((line, index) => {
-    if (line.startsWith('---') || !(read.inside.has(index) || isExpansion(line))) return line;
-    if (isEmpty(line)) return '';
-    const [path = [], kind] = [paths[index], kindAt(read.lines, index)];
+    if (line.startsWith('---') || !(read.inside.has(index) || isExpressionLine(line))) return line;
+    if (isBlankOrComment(line)) return '';
+    const [path = [], kind] = [paths[index], findDocumentKind(read.lines, index)];
     // A section's key is kept, because lines outside the conditional block may belong to it.
     if (kind === undefined && !path.includes(undefined) && /^[^:]*:\s*(?:#.*)?$/.test(line)) return line;
     places.add(kind ?? path.filter(Boolean).join('.'));
     return '';
   });
-  return { text: withoutEmptied(kept, read.inside).join('\n'), places: [...places] };
+  return { text: withoutEmptySections(kept, read.inside).join('\n'), places: [...places] };
 }

@@ -8,50 +8,50 @@ import { subsystems } from '../../domain/convert/rules.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { placeText } from '../../domain/drift/difference.ts';
 import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { addedText, rewrite } from '../../talosctl/parse/converted-text.ts';
-import { editable } from '../../talosctl/parse/editable-configuration.ts';
-import { createJudge, type Judge, type JudgeTools } from './judge.ts';
-import { mask } from './masked.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { formatNewDocuments, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
+import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
+import { type ConversionValidator, type ConversionValidatorTools, createConversionValidator } from './judge.ts';
+import { maskTemplate } from './masked.ts';
 import type { SourceFile, SourceFolder } from './source-folder.ts';
 
-export interface ConvertTools extends JudgeTools {
+export interface ConvertTools extends ConversionValidatorTools {
   readonly publicKeyOf: PublicKeyGetter;
 }
 
 /** Returns the file's new text, or null if that text does not parse to the planned result. */
-function checkedText({ text, documents }: SourceFile, plan: FilePlan): string | null {
-  const mark = text?.startsWith('\uFEFF') ? '\uFEFF' : '';
-  const after = mark + rewrite((text ?? '').slice(mark.length), plan);
-  const read = readDocuments(after);
+function rewriteAndVerify({ text, documents }: SourceFile, plan: FilePlan): string | null {
+  const bom = text?.startsWith('\uFEFF') ? '\uFEFF' : '';
+  const after = bom + rewriteToNewForm((text ?? '').slice(bom.length), plan);
+  const read = parseConfigDocuments(after);
   if (!('documents' in read)) return null;
   const isSame = compareConfigurations(read.documents, converted(documents, plan), () => null).length === 0;
   return isSame ? after : null;
 }
 
 /** Each entry holds a file, its plan, and its new text (null if the file is not written). */
-type Planned = readonly (readonly [SourceFile, FilePlan, string | null])[];
+type PlannedRewrites = readonly (readonly [SourceFile, FilePlan, string | null])[];
 
 /** Yielding keeps the keyboard responsive, because a folder may have hundreds of files. */
-const letOthersWork = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** If some files cannot be rewritten as planned, this plans again without them. */
-async function planTexts(
+async function planRewrites(
   files: readonly SourceFile[],
   machines: readonly ConvertedMachine[],
   only: readonly string[] | null,
-): Promise<Planned> {
+): Promise<PlannedRewrites> {
   const plans = planConversion(files, machines, only);
-  const texts: Planned[number][] = [];
+  const texts: PlannedRewrites[number][] = [];
   for (const [index, file] of files.entries()) {
-    await letOthersWork();
+    await yieldToEventLoop();
     const plan = plans[index] ?? { file: file.file, moves: [], stays: [] };
-    texts.push([file, plan, plan.moves.length === 0 ? null : checkedText(file, plan)]);
+    texts.push([file, plan, plan.moves.length === 0 ? null : rewriteAndVerify(file, plan)]);
   }
   const failed = texts.filter(([, { moves }, text]) => moves.length > 0 && text === null).map(([file]) => file);
   if (failed.length === 0) return texts;
   const fixed = 'the file is written in a way that cannot be changed safely';
-  return planTexts(
+  return planRewrites(
     files.map((file) => (failed.includes(file) ? { ...file, fixed, isByHand: true } : file)),
     machines,
     only,
@@ -62,7 +62,7 @@ async function planTexts(
  * Reveals masked names that the conversion rules generate and that appear in no legacy field. Kubernetes cannot read
  * its Secrets if the encryption keys get different names.
  */
-function withNames(text: string, { moves }: FilePlan): string {
+function revealGeneratedNames(text: string, { moves }: FilePlan): string {
   const documents = moves.flatMap((move) => move.documents);
   return text.replace(/<secret (\w+)\.([\w.]+\.name)>/g, (hidden, kind: string, place: string) => {
     const own = documents.find((one) => one.kind === kind);
@@ -74,42 +74,46 @@ function withNames(text: string, { moves }: FilePlan): string {
 function buildManualEdit(file: SourceFile, plan: FilePlan): ManualEdit | null {
   const main = file.documents.find(({ kind }) => kind === 'v1alpha1');
   if (plan.moves.length === 0 || !main) return null;
-  const template = file.text === null ? null : mask(file.text);
-  const adds = addedText(template?.text ?? stringify(main.value, { lineWidth: 0 }), plan);
-  const hidden = editable(adds);
+  const template = file.text === null ? null : maskTemplate(file.text);
+  const adds = formatNewDocuments(template?.text ?? stringify(main.value, { lineWidth: 0 }), plan);
+  const hidden = toEditableConfiguration(adds);
   // Unknown fields are masked as secrets, so generated names and `$patch: delete` must be restored.
-  const shown = 'text' in hidden ? withNames(hidden.text, plan).replace(/(\$patch: )<secret [^>]*>/g, '$1delete') : '';
+  const shown =
+    'text' in hidden ? revealGeneratedNames(hidden.text, plan).replace(/(\$patch: )<secret [^>]*>/g, '$1delete') : '';
   const written = template ? template.unmask(shown) : shown;
   // The file's own text already has its dollar signs doubled, except in variables.
   const dollars = file.text === null ? /\$/g : /(?<!\$)\$(?=patch:)/g;
   return {
     removes: plan.moves.flatMap(({ places }) => places),
-    adds: file.hasTwoDollars ? written.replace(dollars, '$$$$') : written,
+    adds: file.escapesDollars ? written.replace(dollars, '$$$$') : written,
   };
 }
 
 /** Maps a subsystem's name to the reason why it is left unconverted in a machine's files. */
-type Kept = Readonly<Record<string, string>>;
+type SkipReasons = Readonly<Record<string, string>>;
 
-const keeping = (names: readonly string[], reason: string): Kept =>
+const toSkipReasons = (names: readonly string[], reason: string): SkipReasons =>
   Object.fromEntries(names.map((name) => [name, reason]));
 
-const withKept = (file: SourceFile, kept: Kept): SourceFile => ({ ...file, kept: { ...kept, ...file.kept } });
+const withSkipReasons = (file: SourceFile, kept: SkipReasons): SourceFile => ({
+  ...file,
+  kept: { ...kept, ...file.kept },
+});
 
-interface Prover {
+interface ProofContext {
   readonly machines: readonly ConvertedMachine[];
   readonly publicKeyOf: PublicKeyGetter;
-  readonly judge: Judge;
+  readonly judge: ConversionValidator;
   readonly isWritten: boolean;
-  plan(files: readonly SourceFile[]): Promise<Planned>;
+  plan(files: readonly SourceFile[]): Promise<PlannedRewrites>;
 }
 
 /** Returns the machine's proof, or the subsystems to skip so that one is possible. Returns null if nothing changes. */
-async function proofFor(
+async function proveMachine(
   machine: ConvertedMachine,
-  texts: Planned,
-  { publicKeyOf, judge, isWritten }: Prover,
-): Promise<MachineProof | { readonly kept: Kept; readonly refused?: string | undefined } | null> {
+  texts: PlannedRewrites,
+  { publicKeyOf, judge, isWritten }: ProofContext,
+): Promise<MachineProof | { readonly kept: SkipReasons; readonly refused?: string | undefined } | null> {
   const own = machine.files.flatMap((name) => texts.filter(([{ file }]) => file === name));
   const plans = own.map(([, plan]) => plan);
   const moved = [...new Set(plans.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))];
@@ -118,38 +122,38 @@ async function proofFor(
   const applyPlans = (some: readonly FilePlan[]) =>
     files.map(({ documents }, index) => converted(documents, some[index] ?? { moves: [] }));
   const { before, after, differences, wrong } = prove(machine, applyPlans([]), applyPlans(plans), plans, publicKeyOf);
-  const changes = (place: string): string =>
+  const describeChange = (place: string): string =>
     `converting its files one by one would change ${place} for ${machine.name}: put these settings in one file`;
   const blamed = Object.entries(wrong).filter(([name]) => moved.includes(name));
-  if (blamed.length > 0) return { kept: Object.fromEntries(blamed.map(([name, at]) => [name, changes(at)])) };
-  if (differences[0]) return { kept: keeping(moved, changes(placeText(differences[0]))) };
+  if (blamed.length > 0) return { kept: Object.fromEntries(blamed.map(([name, at]) => [name, describeChange(at)])) };
+  if (differences[0]) return { kept: toSkipReasons(moved, describeChange(placeText(differences[0]))) };
   const verdict = await judge({
     ...{ machine, before, after, moved, isWritten },
-    unread: files.flatMap(({ doubts = [] }) => doubts.flatMap(({ places }) => places)),
+    unread: files.flatMap(({ uncertainties = [] }) => uncertainties.flatMap(({ places }) => places)),
     afterOnly: (only) => merged(applyPlans(planConversion(files, [machine], only))),
   });
   return 'blamed' in verdict
-    ? { kept: keeping(verdict.blamed, verdict.reason), refused: verdict.refused }
+    ? { kept: toSkipReasons(verdict.blamed, verdict.reason), refused: verdict.refused }
     : { name: machine.name, refused: null, ...verdict };
 }
 
 /** Plans repeatedly, skipping subsystems that would change a machine's settings or that talosctl refuses. */
-async function planProved(
+async function planAndProve(
   files: readonly SourceFile[],
-  prover: Prover,
-): Promise<{ readonly texts: Planned; readonly proofs: readonly MachineProof[] }> {
+  prover: ProofContext,
+): Promise<{ readonly texts: PlannedRewrites; readonly proofs: readonly MachineProof[] }> {
   const texts = await prover.plan(files);
   const proofs: MachineProof[] = [];
   for (const machine of prover.machines) {
-    await letOthersWork();
-    const proof = await proofFor(machine, texts, prover);
+    await yieldToEventLoop();
+    const proof = await proveMachine(machine, texts, prover);
     if (proof === null) continue;
     if ('kept' in proof) {
-      const rest = files.map((file) => (machine.files.includes(file.file) ? withKept(file, proof.kept) : file));
-      const again = await planProved(rest, prover);
+      const rest = files.map((file) => (machine.files.includes(file.file) ? withSkipReasons(file, proof.kept) : file));
+      const replanned = await planAndProve(rest, prover);
       const { refused } = proof;
-      if (refused === undefined) return again;
-      return { ...again, proofs: [{ name: machine.name, refused, unchecked: null }, ...again.proofs] };
+      if (refused === undefined) return replanned;
+      return { ...replanned, proofs: [{ name: machine.name, refused, unchecked: null }, ...replanned.proofs] };
     }
     proofs.push(proof);
   }
@@ -157,25 +161,25 @@ async function planProved(
 }
 
 /** talosctl applies a JSON patch only to a configuration with one document, so any new document would break it. */
-function besideJsonPatches({ files, machines }: SourceFolder): readonly SourceFile[] {
+function skipFilesUsedWithJsonPatch({ files, machines }: SourceFolder): readonly SourceFile[] {
   return files.map((file) => {
     const users = machines.filter((machine) => machine.files.includes(file.file));
     const patch = files.find((one) => one.isJsonPatch && users.some((user) => user.files.includes(one.file)));
     if (!patch || file.isByHand || file.fixed !== undefined) return file;
     const reason = `the JSON patch ${patch.file} would no longer apply: rewrite it first`;
     const all = subsystems.map(({ name }) => name);
-    return withKept(file, keeping(all, reason));
+    return withSkipReasons(file, toSkipReasons(all, reason));
   });
 }
 
-function fileFor([file, plan, after]: Planned[number], wanted: FilePlan): ConvertedFile {
+function toConvertedFile([file, plan, after]: PlannedRewrites[number], fullPlan: FilePlan): ConvertedFile {
   const { fixed = null, path, text } = file;
-  if (file.isJsonPatch) return { ...wanted, fixed, change: null, byHand: { removes: [], adds: '' } };
+  if (file.isJsonPatch) return { ...fullPlan, fixed, change: null, byHand: { removes: [], adds: '' } };
   const change = path === null || after === null ? null : { path, before: text ?? '', after };
   const isWritten = ({ subsystem }: { readonly subsystem: string }): boolean =>
     plan.moves.some((move) => move.subsystem === subsystem);
-  const byHand = buildManualEdit(file, { ...wanted, moves: wanted.moves.filter((move) => !isWritten(move)) });
-  return { ...plan, stays: wanted.stays.filter((stay) => !isWritten(stay)), fixed, change, byHand };
+  const byHand = buildManualEdit(file, { ...fullPlan, moves: fullPlan.moves.filter((move) => !isWritten(move)) });
+  return { ...plan, stays: fullPlan.stays.filter((stay) => !isWritten(stay)), fixed, change, byHand };
 }
 
 /**
@@ -188,18 +192,18 @@ export async function convertFolder(
   tools: ConvertTools,
 ): Promise<Conversion> {
   const { machines, mistakes, guesses = [] } = source;
-  const prover = { machines, publicKeyOf: tools.publicKeyOf, judge: createJudge(tools) };
-  const written = await planProved(besideJsonPatches(source), {
+  const prover = { machines, publicKeyOf: tools.publicKeyOf, judge: createConversionValidator(tools) };
+  const written = await planAndProve(skipFilesUsedWithJsonPatch(source), {
     ...prover,
     isWritten: true,
-    plan: (some) => planTexts(some, machines, only),
+    plan: (some) => planRewrites(some, machines, only),
   });
   const free = written.texts.map(([{ fixed, ...file }]) =>
     file.isByHand || fixed === undefined ? file : { ...file, fixed },
   );
   // This second plan also includes the changes that the user must make by hand.
   const whole = free.some(({ isByHand }) => isByHand)
-    ? await planProved(free, {
+    ? await planAndProve(free, {
         ...prover,
         isWritten: false,
         plan: async (some) =>
@@ -210,7 +214,7 @@ export async function convertFolder(
   return {
     // Generated files are not listed. They are only mentioned when they keep another file in the old form.
     files: written.texts.flatMap((one, index) =>
-      one[0].path !== null || one[0].isByHand ? [fileFor(one, whole.texts[index]?.[1] ?? one[1])] : [],
+      one[0].path !== null || one[0].isByHand ? [toConvertedFile(one, whole.texts[index]?.[1] ?? one[1])] : [],
     ),
     machines: machines.flatMap(({ name }, index) => {
       if (machines.findIndex((one) => one.name === name) < index) return [];
@@ -218,7 +222,9 @@ export async function convertFolder(
       return own.find(({ refused, unchecked }) => (refused ?? unchecked) !== null) ?? own[0] ?? [];
     }),
     mistakes,
-    unexamined: source.files.filter(({ doubts }) => doubts?.some(hidesSubsystems)).map(({ file }) => file),
+    unexamined: source.files
+      .filter(({ uncertainties }) => uncertainties?.some(hidesSubsystems))
+      .map(({ file }) => file),
     guesses,
   };
 }

@@ -1,6 +1,6 @@
 import type { ConvertedRole } from '../../domain/convert/subsystem.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { RenderTools } from '../render-machine.ts';
@@ -8,9 +8,9 @@ import { getRendererError } from '../renderer.ts';
 import type { SourceFile } from './source-folder.ts';
 
 /** Generating keys takes a few seconds, and much longer on a busy machine. */
-const timeoutMs = 180_000;
+const generateTimeoutMs = 180_000;
 
-export type Bases = Readonly<Record<ConvertedRole, readonly ConfigurationDocument[]>>;
+export type BaseConfigsByRole = Readonly<Record<ConvertedRole, readonly ConfigurationDocument[]>>;
 
 /**
  * Generates the base configurations that patches are merged into. The cluster is made up, as only the form matters.
@@ -18,18 +18,18 @@ export type Bases = Readonly<Record<ConvertedRole, readonly ConfigurationDocumen
  * @param secrets - the path of a secrets bundle; if null, a temporary one is generated
  * @throws AppError with talosctl's message
  */
-export async function generatedBases(
+export async function generateBaseConfigs(
   contract: string,
   secrets: string | null,
   { talosctl, run, signal }: RenderTools,
-): Promise<Bases> {
-  async function talosctlPrints(...args: readonly string[]): Promise<string> {
+): Promise<BaseConfigsByRole> {
+  async function runGen(...args: readonly string[]): Promise<string> {
     const result = await run({
       file: talosctl.file,
       arguments: [...talosctl.leadingArguments, 'gen', ...args],
       environment: talosctl.environment,
       folder: '/',
-      timeoutMs,
+      timeoutMs: generateTimeoutMs,
       signal,
     });
     const failure = getRendererError(result);
@@ -40,32 +40,32 @@ export async function generatedBases(
   async function baseFor(role: ConvertedRole, file: string): Promise<readonly ConfigurationDocument[]> {
     const version = ['--with-secrets', file, '--talos-version', contract];
     const plain = ['--with-docs=false', '--with-examples=false', '--output-types', role, '--output', '-'];
-    const read = readDocuments(
-      await talosctlPrints('config', ...version, ...plain, '--', 'any', 'https://127.0.0.1:6443'),
+    const read = parseConfigDocuments(
+      await runGen('config', ...version, ...plain, '--', 'any', 'https://127.0.0.1:6443'),
     );
     if ('documents' in read) return read.documents;
     throw new AppError('other', `the output of talosctl gen config: ${read.reason}`);
   }
 
-  const basesFor = async (file: string): Promise<Bases> => ({
+  const basesFor = async (file: string): Promise<BaseConfigsByRole> => ({
     controlplane: await baseFor('controlplane', file),
     worker: await baseFor('worker', file),
   });
   if (secrets !== null) return basesFor(secrets);
-  const text = await talosctlPrints('secrets', '--output-file', '-', '--talos-version', contract);
+  const text = await runGen('secrets', '--output-file', '-', '--talos-version', contract);
   return withPrivateFile('secrets.yaml', text, basesFor);
 }
 
 /** This is the last Talos version for which talosctl generates the old configuration form. */
-export const lastOldContract = 'v1.13';
+export const lastLegacyContract = 'v1.13';
 
 /** Returns the generated bases as source files. They cannot be changed, but they rule out some new documents. */
-export async function basesFor(
+export async function generateBaseSources(
   contract: string,
   secrets: string | null,
   tools: RenderTools,
 ): Promise<Readonly<Record<ConvertedRole, SourceFile>>> {
-  const bases = await generatedBases(contract, secrets, tools);
+  const bases = await generateBaseConfigs(contract, secrets, tools);
   const sourceFor = (role: ConvertedRole): SourceFile => ({
     ...{ file: `the generated ${role} configuration of ${contract}`, path: null, text: null },
     documents: bases[role],

@@ -5,14 +5,14 @@ import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { type Fields, isFields } from '../../domain/fields.ts';
 import { isFrom } from '../../domain/minors.ts';
-import { documentsText } from '../../talosctl/parse/configuration-documents.ts';
+import { stringifyDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
-import { type Bases, generatedBases, lastOldContract } from './generated-base.ts';
+import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';
 import { isMasked } from './masked.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-export interface JudgeTools extends Omit<ValidationTools, 'talosctl'> {
+export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosctl'> {
   /** Returns the talosctl to use for machines of this version. */
   readonly talosctlFor: (version: string | null) => ValidationTools['talosctl'];
   /** If true, the results are not validated with talosctl. */
@@ -20,7 +20,7 @@ export interface JudgeTools extends Omit<ValidationTools, 'talosctl'> {
 }
 
 /** Holds the complete configuration of one machine before and after the conversion. */
-interface Case {
+interface MachineConversion {
   readonly machine: ConvertedMachine;
   readonly before: Documents;
   readonly after: Documents;
@@ -33,7 +33,7 @@ interface Case {
 }
 
 /** Holds why talosctl could not check the result (null if it accepted it), or the subsystems to leave unconverted. */
-type Verdict =
+type ValidationVerdict =
   | { readonly unchecked: string | null }
   | {
       readonly blamed: readonly string[];
@@ -42,28 +42,28 @@ type Verdict =
       readonly refused?: string | undefined;
     };
 
-export type Judge = (one: Case) => Promise<Verdict>;
+export type ConversionValidator = (one: MachineConversion) => Promise<ValidationVerdict>;
 
-const isUnknown = (value: unknown): boolean =>
+const hasUnknownValue = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
-    ? Object.values(value).some(isUnknown)
+    ? Object.values(value).some(hasUnknownValue)
     : isOpenValue(value) || isMasked(value);
 
 /** Substitutes a made-up cluster's values for those that are encrypted, in a vault, or set by a template. */
-function withStandIns(value: unknown, base: unknown, unread: readonly string[], place = ''): unknown {
-  if (!isFields(base)) return value === undefined || isUnknown(value) ? (base ?? value) : value;
-  if (!isFields(value) && value !== undefined && value !== null) return isUnknown(value) ? base : value;
+function withStandInValues(value: unknown, base: unknown, unread: readonly string[], path = ''): unknown {
+  if (!isFields(base)) return value === undefined || hasUnknownValue(value) ? (base ?? value) : value;
+  if (!isFields(value) && value !== undefined && value !== null) return hasUnknownValue(value) ? base : value;
   const own = isFields(value) ? value : {};
-  const below = (key: string): string => (place === '' ? key : `${place}.${key}`);
+  const childPath = (key: string): string => (path === '' ? key : `${path}.${key}`);
   const missing = Object.keys(base).filter((key) =>
-    unread.some((one) => one !== '' && (isWithin(one, below(key)) || isWithin(below(key), one))),
+    unread.some((one) => one !== '' && (isWithin(one, childPath(key)) || isWithin(childPath(key), one))),
   );
   const keys = [...new Set([...Object.keys(own), ...missing])];
-  return Object.fromEntries(keys.map((key) => [key, withStandIns(own[key], base[key], unread, below(key))]));
+  return Object.fromEntries(keys.map((key) => [key, withStandInValues(own[key], base[key], unread, childPath(key))]));
 }
 
 /** Bisects the subsystems, given that the configuration is refused with all of them converted but not with none. */
-async function firstRefused(
+async function findFirstRefusedSubsystem(
   moved: readonly string[],
   isRefused: (only: readonly string[]) => Promise<boolean>,
 ): Promise<readonly string[]> {
@@ -77,21 +77,26 @@ async function firstRefused(
 }
 
 /** Only talosctl 1.14 and newer know this kind. */
-const probe: Documents = [
+const versionProbeDocuments: Documents = [
   { kind: 'KubeletConfig', name: null, value: { apiVersion: 'v1alpha1', kind: 'KubeletConfig' } },
 ];
 
 /** Checks converted configurations with `talosctl validate`, which runs once for each distinct text. */
-export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): Judge {
-  const answers = new Map<string, ReturnType<typeof validateConfiguration>>();
-  let bases: Promise<Bases | null> | undefined;
+export function createConversionValidator({
+  talosctlFor,
+  run,
+  signal,
+  isQuick,
+}: ConversionValidatorTools): ConversionValidator {
+  const resultsByText = new Map<string, ReturnType<typeof validateConfiguration>>();
+  let bases: Promise<BaseConfigsByRole | null> | undefined;
 
   async function validate(documents: Documents, { version }: ConvertedMachine) {
     const talosctl = talosctlFor(version);
-    const text = documentsText(documents.map(({ value }) => value));
+    const text = stringifyDocuments(documents.map(({ value }) => value));
     const key = `${talosctl.file}\n${text}`;
-    const result = answers.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
-    answers.set(key, result);
+    const result = resultsByText.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
+    resultsByText.set(key, result);
     const errors = await result;
     // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
     return 'problem' in errors
@@ -105,47 +110,52 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
   }
 
   const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
-    isFrom('1.14', machine.version) === true && (await listErrors(probe, machine)).some((one) => one.isUnknown);
+    isFrom('1.14', machine.version) === true &&
+    (await listErrors(versionProbeDocuments, machine)).some((one) => one.isUnknown);
 
-  async function filled(one: Case): Promise<Case> {
+  async function fillUnknownValues(one: MachineConversion): Promise<MachineConversion> {
     const { machine, moved, unread } = one;
     const tools = { talosctl: talosctlFor(machine.version), run, signal };
     // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
-    bases ??= generatedBases(lastOldContract, null, tools).catch(() => null);
+    bases ??= generateBaseConfigs(lastLegacyContract, null, tools).catch(() => null);
     const baseConfigs = await bases;
     const findMain = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
       if (own !== findMain(one.before)) return own;
-      const value = withStandIns(own.value, findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
+      const value = withStandInValues(
+        own.value,
+        findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value,
+        unread,
+      );
       // Some folders also give control plane secrets to workers.
-      return { ...own, value: withStandIns(value, findMain(baseConfigs?.controlplane)?.value, []) as Fields };
+      return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as Fields };
     });
     const afterOnly = (only: readonly string[]): Documents => convertedWhole(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };
   }
 
-  async function blame(one: Case, reasons: readonly string[]): Promise<Verdict> {
+  async function blame(one: MachineConversion, reasons: readonly string[]): Promise<ValidationVerdict> {
     const { machine, before, moved, afterOnly, isWritten } = one;
     const known = (await listErrors(before, machine)).map(({ reason }) => reason);
-    const fresh = reasons.find((reason) => !known.includes(reason));
-    if (fresh) {
+    const newReason = reasons.find((reason) => !known.includes(reason));
+    if (newReason) {
       const isRefused = async (only: readonly string[]): Promise<boolean> =>
-        (await listErrors(afterOnly(only), machine)).some(({ reason }) => reason === fresh);
-      const reason = `talosctl refuses the new form for ${machine.name}: ${fresh}`;
-      return { blamed: await firstRefused(moved, isRefused), reason };
+        (await listErrors(afterOnly(only), machine)).some(({ reason }) => reason === newReason);
+      const reason = `talosctl refuses the new form for ${machine.name}: ${newReason}`;
+      return { blamed: await findFirstRefusedSubsystem(moved, isRefused), reason };
     }
     // A configuration that was already refused proves nothing, because one error can hide all others.
-    if (isUnknown(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
+    if (hasUnknownValue(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
     return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };
   }
 
   return async (given) => {
     if (isQuick) return { unchecked: 'not checked yet' };
-    const isPartial = isUnknown(given.before) || given.unread.length > 0;
-    const asItIs = await validate(given.after, given.machine);
-    if ('problem' in asItIs) return { unchecked: asItIs.problem };
-    const one = isPartial && asItIs.length > 0 ? await filled(given) : given;
+    const isPartial = hasUnknownValue(given.before) || given.unread.length > 0;
+    const firstResult = await validate(given.after, given.machine);
+    if ('problem' in firstResult) return { unchecked: firstResult.problem };
+    const one = isPartial && firstResult.length > 0 ? await fillUnknownValues(given) : given;
     const { machine, after } = one;
     const result = await validate(after, machine);
     if ('problem' in result) return { unchecked: result.problem };

@@ -1,23 +1,26 @@
 /** This marker replaces each template expression. */
-const mark = 'TALOSTUIMASK';
+const maskMarker = 'TALOSTUIMASK';
 
-export const isMasked = (value: unknown): boolean => typeof value === 'string' && value.includes(mark);
+export const isMasked = (value: unknown): boolean => typeof value === 'string' && value.includes(maskMarker);
 
-export interface Masked {
+export interface MaskedTemplate {
   readonly text: string;
   /** Restores the template expressions in a text. */
   unmask(text: string): string;
 }
 
 /** Masks a template's expressions so that it parses as YAML. Returns null if it has conditions or loops. */
-export function mask(text: string): Masked | null {
+export function maskTemplate(text: string): MaskedTemplate | null {
   const plain = text.replace(/^[ \t]*\{(?:#[\s\S]*?#|%-?\s*set\b[^\n]*?%)\}[ \t]*$/gm, '');
   if (/\{[%#]|\{\{-?\s*(?:if|else|end|range|with|define|block|template|include)\b/.test(plain)) return null;
   const expressions: string[] = [];
-  const masked = plain.replace(/\{\{[\s\S]*?\}\}/g, (expression) => `${mark}${expressions.push(expression) - 1}X`);
+  const masked = plain.replace(
+    /\{\{[\s\S]*?\}\}/g,
+    (expression) => `${maskMarker}${expressions.push(expression) - 1}X`,
+  );
   return {
     text: masked,
     unmask: (result) =>
-      result.replace(new RegExp(`${mark}(\\d+)X`, 'g'), (_, index: string) => expressions[Number(index)] ?? ''),
+      result.replace(new RegExp(`${maskMarker}(\\d+)X`, 'g'), (_, index: string) => expressions[Number(index)] ?? ''),
   };
 }

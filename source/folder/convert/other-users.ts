@@ -3,10 +3,10 @@ import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
 import type { OtherUser } from '../../domain/convert/conversion.ts';
 import { compareMinors } from '../../domain/minors.ts';
-import { upwards } from '../find-folder.ts';
+import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 
 /** Repositories usually pin their tool versions in these files and folders. */
-const places = [
+const toolPinLocations = [
   '.github/workflows',
   '.forgejo/workflows',
   '.gitea/workflows',
@@ -25,26 +25,26 @@ const places = [
 ];
 
 /** Matches "talosctl = 1.13.3", "talosctl@v1.13" and "TALOSCTL_VERSION: v1.13.3". */
-const pinned = /talos(?:ctl|[_-]version)[^\n]{0,60}?\bv?(1\.\d{1,2})(?:\.\d+)?\b/gi;
+const talosctlPinPattern = /talos(?:ctl|[_-]version)[^\n]{0,60}?\bv?(1\.\d{1,2})(?:\.\d+)?\b/gi;
 
-async function filesAt(place: string): Promise<readonly string[]> {
-  const names = await readdir(place).catch(() => null);
-  return names === null ? [place] : names.map((name) => path.join(place, name));
+async function listFilesAt(location: string): Promise<readonly string[]> {
+  const names = await readdir(location).catch(() => null);
+  return names === null ? [location] : names.map((name) => path.join(location, name));
 }
 
 /** Finds the lines in the repository that pin a talosctl too old for the new documents. */
-export async function olderTalosctl(folder: string, minor: string): Promise<readonly OtherUser[]> {
+export async function findOldTalosctlPins(folder: string, minor: string): Promise<readonly OtherUser[]> {
   const pins: OtherUser[] = [];
-  for (const level of await upwards(folder)) {
-    const files = await Promise.all(places.map((place) => filesAt(path.join(level, place))));
+  for (const level of await listFoldersUpToRepoRoot(folder)) {
+    const files = await Promise.all(toolPinLocations.map((location) => listFilesAt(path.join(level, location))));
     for (const file of files.flat()) {
       const read = await readTextFile(file);
       if (read === null || !('text' in read)) continue;
-      for (const match of read.text.matchAll(pinned)) {
-        const [, own = ''] = match;
-        if (compareMinors(own, minor) >= 0) continue;
+      for (const match of read.text.matchAll(talosctlPinPattern)) {
+        const [, pinnedMinor = ''] = match;
+        if (compareMinors(pinnedMinor, minor) >= 0) continue;
         const line = read.text.slice(0, match.index).split('\n').length;
-        pins.push({ file: path.relative(folder, file), line, minor: own });
+        pins.push({ file: path.relative(folder, file), line, minor: pinnedMinor });
       }
     }
   }

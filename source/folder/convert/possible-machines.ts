@@ -1,13 +1,13 @@
 import type { ConvertedMachine } from '../../domain/convert/plan.ts';
 import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
-import { roleInPath } from '../heap/assign.ts';
-import { type PatchFile, patchesFor } from '../patches.ts';
+import { findRoleInPath } from '../heap/assign.ts';
+import { listPatchesForNode, type PatchFile } from '../patches.ts';
 import type { RunningNode } from '../running.ts';
-import { lastOldContract } from './generated-base.ts';
+import { lastLegacyContract } from './generated-base.ts';
 
 /** Talos refuses etcd and virtual IPs on a worker. */
-function isNotForWorkers({ documents }: PatchFile): boolean {
+function isControlPlaneOnly({ documents }: PatchFile): boolean {
   const links = valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
   return (
     valueAt(documents, 'v1alpha1', 'cluster', 'etcd') !== undefined ||
@@ -16,13 +16,13 @@ function isNotForWorkers({ documents }: PatchFile): boolean {
   );
 }
 
-function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
-  const own = patchesFor(patches, node);
+function isRolePossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
+  const own = listPatchesForNode(patches, node);
   const stated = own.map(({ documents }) => getConfigurationFacts(documents).role).findLast(Boolean);
   if (stated) return stated === node.role;
-  if (own.some(isNotForWorkers)) return node.role === 'controlplane';
+  if (own.some(isControlPlaneOnly)) return node.role === 'controlplane';
   // A patch with a host name is for that host, but its path may still indicate the role.
-  const named = own.flatMap(({ file, target }) => (typeof target === 'object' ? (roleInPath(file) ?? []) : []));
+  const named = own.flatMap(({ file, target }) => (typeof target === 'object' ? (findRoleInPath(file) ?? []) : []));
   return named.length === 0 || named.some((role) => role === node.role);
 }
 
@@ -30,7 +30,7 @@ function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
  * Lists every machine that a patch folder may be for, without reading the cluster: each host that it names, in each
  * role that its patches allow, plus the machines without a patch of their own.
  */
-export function possibleMachines(
+export function listPossibleMachines(
   patches: readonly PatchFile[],
 ): readonly (RunningNode & Pick<ConvertedMachine, 'name'>)[] {
   const hosts = new Set(patches.flatMap(({ target }) => (typeof target === 'object' ? (target?.node ?? []) : [])));
@@ -39,12 +39,14 @@ export function possibleMachines(
       ...[...hosts].map((name) => ({ name, address: name, hostname: name, role })),
       { name: role === 'worker' ? 'any worker' : 'any control plane', address: '', hostname: null, role },
     ])
-    .filter((node) => isPossible(node, patches));
+    .filter((node) => isRolePossible(node, patches));
 }
 
 /**
  * Of the versions that the cluster may have been created with, returns the one whose generated configuration rules out
  * the most new documents. Up to 1.11, that includes HostnameConfig.
  */
-export const cautiousContract = (patches: readonly PatchFile[]): string =>
-  patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig')) ? lastOldContract : 'v1.11';
+export const guessStrictestContract = (patches: readonly PatchFile[]): string =>
+  patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig'))
+    ? lastLegacyContract
+    : 'v1.11';

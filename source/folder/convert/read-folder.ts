@@ -7,28 +7,28 @@ import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
-import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
+import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
 import { AppError } from '../../text/errors.ts';
-import type { FormNode } from '../forms/form.ts';
-import { readForm, readFormFiles } from '../forms/registry.ts';
+import type { FolderNodeEntry } from '../forms/form.ts';
+import { parseToolFolder, readToolFolderFiles } from '../forms/registry.ts';
 import { detectContract } from '../given.ts';
-import { readPatchFolder, widened } from '../heap/read-heap.ts';
-import { acceptedBundle, bundleIn } from '../joining-secrets.ts';
-import { type GoodFile, listFiles } from '../list-files.ts';
-import { likelyTarget, patchesFor } from '../patches.ts';
-import { isEncrypted } from '../plain.ts';
-import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
+import { readPatchFolder, widenGuessedAssignment } from '../heap/read-heap.ts';
+import { fillBundlePlaceholders, toSecretsBundle } from '../joining-secrets.ts';
+import { listFiles, type ParsedFile } from '../list-files.ts';
+import { guessPatchTarget, listPatchesForNode } from '../patches.ts';
+import { hasEncryptedSecrets } from '../plain.ts';
+import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
-import { hasSignature, withoutSignature } from '../sops.ts';
-import { explainNoConfigs, isOfTalos, wholeConfigurations } from '../whole.ts';
-import type { PlainFolder } from '../written-values.ts';
-import { basesFor } from './generated-base.ts';
-import { cautiousContract, possibleMachines } from './possible-machines.ts';
-import type { ConvertedNode, Reported, SourceFile, SourceFolder } from './source-folder.ts';
-import { asJsonPatch, readTool } from './tool-folder.ts';
+import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running.ts';
+import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
+import { explainNoConfigs, findCompleteConfigs, isTalosDocument } from '../whole.ts';
+import type { PatchFolder } from '../written-values.ts';
+import { generateBaseSources } from './generated-base.ts';
+import { guessStrictestContract, listPossibleMachines } from './possible-machines.ts';
+import type { ConvertedNode, ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
+import { jsonPatchSourceFields, readToolFolder } from './tool-folder.ts';
 
-export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
+export interface SourceFolderOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: RenderTools;
@@ -36,17 +36,17 @@ export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes
   readonly answers?: PatchAnswers | undefined;
 }
 
-const isAlone = (nodes: ReadOptions['nodes']): nodes is { readonly version: string } => 'version' in nodes;
+const isOffline = (nodes: SourceFolderOptions['nodes']): nodes is { readonly version: string } => 'version' in nodes;
 
 /** Returns the reason why the file must not be rewritten, or null. `text` is null if the file is not UTF-8. */
-function findWriteBlocker({ documents }: GoodFile, text: string | null): string | null {
-  if (hasSignature(documents)) return 'the file is encrypted with SOPS';
+function findWriteBlocker({ documents }: ParsedFile, text: string | null): string | null {
+  if (hasSopsMetadata(documents)) return 'the file is encrypted with SOPS';
   if (text === null) return 'the file is not written in UTF-8';
   return /\r(?!\n)/.test(text) ? 'the file has classic Mac (CR) line endings' : findRewriteBlocker(text);
 }
 
 /** Reads a file as a conversion source, which is writable unless its content prevents that. */
-async function readSourceFile(file: GoodFile): Promise<SourceFile> {
+async function readSourceFile(file: ParsedFile): Promise<SourceFile> {
   if (file.isJsonPatch) {
     const places = file.documents.flatMap(({ value }) => valuesByPlace(value).map(([place]) => place));
     return {
@@ -55,21 +55,21 @@ async function readSourceFile(file: GoodFile): Promise<SourceFile> {
       text: null,
       documents: [],
       isByHand: true,
-      ...asJsonPatch(places),
+      ...jsonPatchSourceFields(places),
     };
   }
   const bytes = await readFile(file.path);
   const decoded = bytes.toString('utf8');
   const text = Buffer.from(decoded, 'utf8').equals(bytes) ? decoded : null;
   const fixed = findWriteBlocker(file, text);
-  const own = { file: file.file, path: file.path, documents: withoutSignature(file.documents) };
+  const own = { file: file.file, path: file.path, documents: withoutSopsMetadata(file.documents) };
   return fixed === null
     ? { ...own, text, isByHand: false }
-    : { ...own, text: text && withPlainLines(text), isByHand: true, fixed };
+    : { ...own, text: text && normalizeLineEndings(text), isByHand: true, fixed };
 }
 
 /** The file's content is unknown, so nothing that is merged with it is converted. */
-const unreadSource = (file: string): SourceFile => ({
+const createUnreadSource = (file: string): SourceFile => ({
   ...{ file, path: null, text: null, documents: [] },
   isByHand: false,
   isUnread: true,
@@ -88,21 +88,25 @@ const inferNodes = (entries: readonly FolderConfiguration[], version: string): r
   }));
 
 /** A patch beside complete configurations whose name suggests no target counts for all machines of its role. */
-function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
+function isPatchFor(patch: FileReadResult, node: ConvertedNode): boolean {
   const target =
-    likelyTarget(patch.file) ?? (isGood(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
-  return typeof target === 'object' ? isRunningNodeCalled(node, target.node) : target === 'all' || target === node.role;
+    guessPatchTarget(patch.file) ?? (isParsedFile(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
+  return typeof target === 'object' ? hasRunningNodeName(node, target.node) : target === 'all' || target === node.role;
 }
 
-async function readWhole(files: readonly ReadFile[], options: ReadOptions): Promise<SourceFolder> {
-  const { entries, mistakes } = wholeConfigurations(files);
+async function readFullConfigFolder(
+  files: readonly FileReadResult[],
+  options: SourceFolderOptions,
+): Promise<SourceFolder> {
+  const { entries, mistakes } = findCompleteConfigs(files);
   if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files));
-  const nodes = isAlone(options.nodes) ? inferNodes(entries, options.nodes.version) : options.nodes;
+  const nodes = isOffline(options.nodes) ? inferNodes(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
-  const broken = files.filter((file) => !isGood(file) && mistakes.includes(file.mistake));
-  const patches = [...files.filter(isGood).filter(({ documents }) => documents.some(isOfTalos)), ...broken].filter(
-    ({ file }) => !bases.includes(file),
-  );
+  const broken = files.filter((file) => !isParsedFile(file) && mistakes.includes(file.mistake));
+  const patches = [
+    ...files.filter(isParsedFile).filter(({ documents }) => documents.some(isTalosDocument)),
+    ...broken,
+  ].filter(({ file }) => !bases.includes(file));
   const matches = matchNodes(entries, nodes);
   /** Some folders set the machine type in the file that is merged last, so the token identifies a complete one. */
   const isComplete = (file: string): boolean =>
@@ -120,43 +124,43 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
       files: isComplete(file) ? [file, ...shared] : [...shared, file],
     }));
   });
-  const used = files.filter(isGood).filter((one) => bases.includes(one.file) || patches.includes(one));
+  const used = files.filter(isParsedFile).filter((one) => bases.includes(one.file) || patches.includes(one));
   const sources = await Promise.all(used.map(readSourceFile));
-  return { files: [...sources, ...broken.map(({ file }) => unreadSource(file))], machines, mistakes };
+  return { files: [...sources, ...broken.map(({ file }) => createUnreadSource(file))], machines, mistakes };
 }
 
 /** Returns the Talos version that the cluster was created with. */
-async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOptions): Promise<string> {
+async function resolveContract(plain: PatchFolder, { nodes, ask, tools }: SourceFolderOptions): Promise<string> {
   if (plain.written.talosVersion) return plain.written.talosVersion;
-  if (isAlone(nodes)) return cautiousContract(plain.patches);
+  if (isOffline(nodes)) return guessStrictestContract(plain.patches);
   const response = await ask(tools.signal);
   if (!('problem' in response)) return detectContract(response.documents, response.talos);
   const message = `The version that the cluster was created with is unknown: ${response.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
 }
 
-function guessesIn(
-  { assignments, written, patches }: PlainFolder,
+function listAssumptions(
+  { assignments, written, patches }: PatchFolder,
   contract: string,
-  { nodes }: ReadOptions,
+  { nodes }: SourceFolderOptions,
 ): readonly string[] {
-  const guessed = (assignments?.patches ?? []).filter(isGuessed).map((one) => widened(one, patches));
+  const guessed = (assignments?.patches ?? []).filter(isGuessed).map((one) => widenGuessedAssignment(one, patches));
   const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
-  return [...(isAlone(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
+  return [...(isOffline(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
 }
 
-async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<SourceFolder> {
+async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOptions): Promise<SourceFolder> {
   const { nodes: given, tools } = options;
-  const nodes: readonly (RunningNode & Reported & { readonly name: string })[] = isAlone(given)
-    ? possibleMachines(plain.patches).map((node) => ({ ...node, version: given.version }))
+  const nodes: readonly (RunningNode & ReportedMachineInfo & { readonly name: string })[] = isOffline(given)
+    ? listPossibleMachines(plain.patches).map((node) => ({ ...node, version: given.version }))
     : given.map((node) => ({ ...node, name: getNodeName(node) }));
-  const contract = await contractFor(plain, options);
-  const needsOthers =
+  const contract = await resolveContract(plain, options);
+  const needsNewSecrets =
     plain.secrets.isAbsent ||
     plain.secrets.problem !== undefined ||
-    isEncrypted(plain) ||
-    acceptedBundle(bundleIn(plain.secrets.documents)) !== null;
-  const bases = await basesFor(contract, needsOthers ? null : plain.secrets.path, tools);
+    hasEncryptedSecrets(plain) ||
+    fillBundlePlaceholders(toSecretsBundle(plain.secrets.documents)) !== null;
+  const bases = await generateBaseSources(contract, needsNewSecrets ? null : plain.secrets.path, tools);
   const machines = nodes.map((node) => ({
     name: node.name,
     role: node.role,
@@ -164,7 +168,7 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
     bootsWithUki: node.bootsWithUki,
     files: [
       ...(node.role ? [bases[node.role].file] : []),
-      ...patchesFor(plain.patches, node).map(({ file }) => file),
+      ...listPatchesForNode(plain.patches, node).map(({ file }) => file),
       ...(plain.lost ? [plain.lost.file] : []),
     ],
   }));
@@ -176,18 +180,21 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
     files: [
       ...Object.values(bases),
       ...(await Promise.all(patches.map(readSourceFile))),
-      ...unread.map(({ file }) => unreadSource(file)),
+      ...unread.map(({ file }) => createUnreadSource(file)),
     ],
     machines,
     mistakes: plain.mistakes,
-    guesses: guessesIn(plain, contract, options),
+    guesses: listAssumptions(plain, contract, options),
   };
 }
 
-function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: ReadOptions): Reported {
-  if (isAlone(nodes)) return nodes;
+function getReportedInfo(
+  { name, addresses, role, isForRole }: FolderNodeEntry,
+  { nodes }: SourceFolderOptions,
+): ReportedMachineInfo {
+  if (isOffline(nodes)) return nodes;
   const own = nodes.filter((one) =>
-    isForRole ? one.role === role : isRunningNodeCalled(one, name) || addresses.includes(one.address),
+    isForRole ? one.role === role : hasRunningNodeName(one, name) || addresses.includes(one.address),
   );
   // The oldest version determines which documents all of these machines support.
   const known = own.flatMap(({ version }) => version ?? []).sort(compareVersions);
@@ -201,11 +208,11 @@ function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: R
  * Finds files that SOPS has encrypted as a whole, keys included. Such a file could also be a kubeconfig, so if there
  * are readable configurations, it only counts if it is named like a configuration.
  */
-function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly FolderFileError[] {
-  const isSealed = ({ documents }: GoodFile): boolean =>
+function findFullyEncryptedFiles(files: readonly FileReadResult[], hasOthers: boolean): readonly FolderFileError[] {
+  const isFullyEncrypted = ({ documents }: ParsedFile): boolean =>
     documents.some(({ value }) => Object.keys(value).sort().join() === 'data,sops');
   return files
-    .filter((one) => isGood(one) && isSealed(one) && (!hasOthers || likelyTarget(one.file) !== null))
+    .filter((one) => isParsedFile(one) && isFullyEncrypted(one) && (!hasOthers || guessPatchTarget(one.file) !== null))
     .map(({ file }) => ({
       file,
       line: null,
@@ -217,22 +224,22 @@ function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly F
  * Reads a folder's files and works out which of them are merged for each machine.
  * @throws AppError if there is nothing to convert, or a file system error
  */
-export async function readSourceFolder(folder: string, options: ReadOptions): Promise<SourceFolder> {
+export async function readSourceFolder(folder: string, options: SourceFolderOptions): Promise<SourceFolder> {
   const { signal } = options.tools;
-  const found = await readFormFiles(folder, signal);
-  const form = found && readForm(found.files);
-  if (form) return readTool(form, found.files, (node) => reportedBy(node, options), options.tools);
+  const found = await readToolFolderFiles(folder, signal);
+  const form = found && parseToolFolder(found.files);
+  if (form) return readToolFolder(form, found.files, (node) => getReportedInfo(node, options), options.tools);
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   if ('problem' in list) throw new AppError('configuration', `${folder} cannot be read: ${list.problem}`);
   const files = await createFileReader()(list.files, signal);
   const known = {
     ...options,
-    nodes: isAlone(options.nodes) ? [] : options.nodes,
+    nodes: isOffline(options.nodes) ? [] : options.nodes,
     answers: options.answers ?? {},
   };
   const plain = await readPatchFolder(folder, files, list.mistakes, { ...known, isCautious: true }, signal);
-  const source = await (plain ? readPlain(plain, options) : readWhole(files, options));
-  const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isOfTalos);
-  const sealed = sealedAmong(files, source.files.some(isRead));
-  return { ...source, mistakes: [...list.mistakes, ...source.mistakes, ...sealed] };
+  const source = await (plain ? readPatchFolderSource(plain, options) : readFullConfigFolder(files, options));
+  const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isTalosDocument);
+  const encrypted = findFullyEncryptedFiles(files, source.files.some(isRead));
+  return { ...source, mistakes: [...list.mistakes, ...source.mistakes, ...encrypted] };
 }

@@ -3,9 +3,9 @@ import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import type { MatchedNode } from '../../domain/drift/match-nodes.ts';
 
 /** Only the machine itself can report these values. */
-export type Reported = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
+export type ReportedMachineInfo = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
 
-export type ConvertedNode = MatchedNode & Reported;
+export type ConvertedNode = MatchedNode & ReportedMachineInfo;
 
 export interface SourceFile extends PlannedFile {
   /** This is null if the source is not a file of its own. */
@@ -14,7 +14,7 @@ export interface SourceFile extends PlannedFile {
   /** This is true if the user has to change the file by hand. */
   readonly isByHand: boolean;
   /** If true, a dollar sign is written as `$$` in this file. */
-  readonly hasTwoDollars?: boolean;
+  readonly escapesDollars?: boolean;
   readonly isJsonPatch?: true;
 }
 

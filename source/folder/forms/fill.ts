@@ -1,11 +1,11 @@
 import { openText } from '../../domain/drift/open-values.ts';
-import { decideCondition, type NamedValue } from './conditions.ts';
+import { evaluateCondition, type TemplateValue } from './conditions.ts';
 
 /** Maps the names that a template uses, e.g. ".Node.Host" or "GATEWAY", to their values. */
-export type Names = ReadonlyMap<string, NamedValue>;
+export type TemplateVariables = ReadonlyMap<string, TemplateValue>;
 
 /** Holds a template rendered as far as possible without its tool. Both texts keep the template's line numbers. */
-export interface Filled {
+export interface FilledTemplate {
   /** Values that only the tool knows are replaced with `openText`. */
   readonly text: string;
   /** This holds the parts that may or may not apply: loops, and conditions that cannot be evaluated. */
@@ -15,7 +15,7 @@ export interface Filled {
 }
 
 /** Removes everything but the line breaks, so that the following lines keep their numbers. */
-export const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
+export const keepLineBreaks = (text: string): string => text.replace(/[^\n]/g, '');
 
 /** Replaces `$NAME` and `${NAME}`, and turns `$$` into `$`. An unknown variable becomes `openText`. */
 export const fillVariables = (text: string, names: ReadonlyMap<string, string>): string =>
@@ -23,36 +23,36 @@ export const fillVariables = (text: string, names: ReadonlyMap<string, string>):
     all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? openText),
   );
 
-const comment = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
+const templateCommentPattern = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
 /** Matches a Jinja or Go control statement, and captures its keyword and the text after it. */
-const statement =
+const templateStatementPattern =
   /\{%[-+]?\s*(\w+)([\s\S]*?)[-+]?%\}|\{\{-?\s*((?:else\s+if|if|else|end|range|with|define|block|template|break|continue)\b|\$\w+\s*:?=)([\s\S]*?)-?\}\}/g;
 
 /** Represents a condition or loop that has not ended yet. A null field means that only the tool knows. */
-interface Block {
+interface OpenBlock {
   /** This says whether the current branch applies. */
   readonly applies: boolean | null;
   /** This says whether any branch so far has applied. */
   readonly isTaken: boolean | null;
 }
 
-function enterNextBranch({ isTaken }: Block, holds: boolean | null): Block {
+function enterNextBranch({ isTaken }: OpenBlock, holds: boolean | null): OpenBlock {
   if (isTaken === true || holds === false) return { applies: false, isTaken };
   return { applies: isTaken === null ? null : holds, isTaken: holds };
 }
 
-function appliesIn(blocks: readonly Block[]): boolean | null {
+function doBlocksApply(blocks: readonly OpenBlock[]): boolean | null {
   if (blocks.some(({ applies }) => applies === false)) return false;
   return blocks.some(({ applies }) => applies === null) ? null : true;
 }
 
 /** Returns the blocks that are open after a statement, or null if it is misplaced or includes another file. */
-function blocksAfter(
-  blocks: readonly Block[],
+function applyStatement(
+  blocks: readonly OpenBlock[],
   word: string,
   rest: string,
   holds: boolean | null,
-): readonly Block[] | null {
+): readonly OpenBlock[] | null {
   const [outer, last] = [blocks.slice(0, -1), blocks.at(-1)];
   if (/^(?:include|import|from|extends|template)$/.test(word)) return null;
   if (word.startsWith('end')) return last ? outer : null;
@@ -65,7 +65,7 @@ function blocksAfter(
 }
 
 /** Anything but a plain string that is certainly assigned makes the variable unknown. */
-function assign(names: Map<string, NamedValue>, rest: string, applies: boolean | null): void {
+function applySetStatement(names: Map<string, TemplateValue>, rest: string, applies: boolean | null): void {
   if (applies === false) return;
   const [, name = '', value] = /^\s*(\w+)\s*(?:=\s*["']([^"'\\]*)["']\s*$)?/.exec(rest) ?? [];
   if (applies && value !== undefined) names.set(name, value);
@@ -73,10 +73,10 @@ function assign(names: Map<string, NamedValue>, rest: string, applies: boolean |
 }
 
 /** Returns the indentation of the multi-line YAML string at this position, or null if there is none. */
-function indentationOfText(before: string, after: string): string | null {
+function getBlockScalarIndent(before: string, after: string): string | null {
   const contentLines = (text: string): string[] =>
     text
-      .replace(statement, '')
+      .replace(templateStatementPattern, '')
       .split('\n')
       .filter((line) => line.trim() !== '');
   const next = /^ */.exec(contentLines(after)[0] ?? '')?.[0] ?? '';
@@ -90,21 +90,21 @@ function indentationOfText(before: string, after: string): string | null {
 }
 
 /** If a block starts inside a YAML value and only the tool knows the result, this marks that value as unknown. */
-function openedAt(text: string, applies: boolean | null, before: string, after: string): string {
+function markValueUnknown(text: string, applies: boolean | null, before: string, after: string): string {
   const isInLine = /\S/.test(text.slice(text.lastIndexOf('\n') + 1));
   if (isInLine) return applies === null ? text + openText : text;
   // The tool's settings decide whether a statement leaves an empty line in a multi-line string.
-  const indentation = indentationOfText(before, after);
+  const indentation = getBlockScalarIndent(before, after);
   return indentation === null ? text : text.replace(/ *$/, indentation) + openText;
 }
 
 const detectTagLanguage = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');
 
 /** Replaces `{{ NAME }}` with its value. Any other expression becomes `openText`. */
-const withValues = (text: string, names: Names): string =>
+const fillExpressions = (text: string, names: TemplateVariables): string =>
   text.replace(/\{\{-?([\s\S]*?)-?\}\}/g, (all, name: string) => {
     const value = names.get(name.trim());
-    return value === undefined || typeof value === 'object' ? openText + onlyLines(all) : String(value);
+    return value === undefined || typeof value === 'object' ? openText + keepLineBreaks(all) : String(value);
   });
 
 /** A segment is the text of a template up to the next statement or the end. */
@@ -117,24 +117,24 @@ interface TemplateSegment {
   /** This is true if that statement ends a block. */
   readonly isClosed: boolean;
   /** These variables are known within the segment. */
-  readonly names: Names;
+  readonly names: TemplateVariables;
 }
 
 /** Splits a Go or Jinja template at its statements and drops comments. Returns null if only its tool can read it. */
-export function scanTemplate(original: string, given: Names): readonly TemplateSegment[] | null {
-  const source = original.replace(comment, onlyLines);
+export function scanTemplate(original: string, given: TemplateVariables): readonly TemplateSegment[] | null {
+  const source = original.replace(templateCommentPattern, keepLineBreaks);
   const own = new Map(given);
   const segments: TemplateSegment[] = [];
-  let blocks: readonly Block[] = [];
+  let blocks: readonly OpenBlock[] = [];
   let at = 0;
-  for (const match of source.matchAll(statement)) {
+  for (const match of source.matchAll(templateStatementPattern)) {
     const [word, rest] = [match[1] ?? match[3] ?? '', match[2] ?? match[4] ?? ''];
-    const [tag, text, applies] = [match[0], source.slice(at, match.index), appliesIn(blocks)];
-    const holds = word.endsWith('if') ? decideCondition(rest, detectTagLanguage(tag), own) : null;
-    const next = blocksAfter(blocks, word, rest, holds);
+    const [tag, text, applies] = [match[0], source.slice(at, match.index), doBlocksApply(blocks)];
+    const holds = word.endsWith('if') ? evaluateCondition(rest, detectTagLanguage(tag), own) : null;
+    const next = applyStatement(blocks, word, rest, holds);
     if (next === null) return null;
     segments.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
-    if (word === 'set') assign(own, rest, applies);
+    if (word === 'set') applySetStatement(own, rest, applies);
     [blocks, at] = [next, match.index + tag.length];
   }
   const last = { text: source.slice(at), applies: true, tag: '', isClosed: true, names: own };
@@ -145,17 +145,22 @@ const joinSegments = (segments: readonly TemplateSegment[]): string =>
   segments.map(({ text, tag }) => text + tag).join('');
 
 /** Renders a template as far as the known variables allow. Returns null if only its tool can read it. */
-export function fillTemplate(original: string, known: Names): Filled | null {
+export function fillTemplate(original: string, known: TemplateVariables): FilledTemplate | null {
   const segments = scanTemplate(original, known);
   if (segments === null) return null;
   let [text, left] = ['', ''];
   for (const [index, { text: own, applies, tag, isClosed, names }] of segments.entries()) {
-    text += applies ? withValues(own, names) : onlyLines(own);
+    text += applies ? fillExpressions(own, names) : keepLineBreaks(own);
     const rest = segments.slice(index + 1);
     if (applies && !isClosed)
-      text = openedAt(text, rest[0]?.applies ?? null, joinSegments(segments.slice(0, index)) + own, joinSegments(rest));
-    text += onlyLines(tag);
-    left += (applies === null ? own : onlyLines(own)) + onlyLines(tag);
+      text = markValueUnknown(
+        text,
+        rest[0]?.applies ?? null,
+        joinSegments(segments.slice(0, index)) + own,
+        joinSegments(rest),
+      );
+    text += keepLineBreaks(tag);
+    left += (applies === null ? own : keepLineBreaks(own)) + keepLineBreaks(tag);
   }
   return { text, left, certain: segments.map(({ applies }) => applies === true) };
 }

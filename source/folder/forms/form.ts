@@ -1,15 +1,15 @@
 import type { FolderFileError, FolderNote, FolderPlace } from '../../domain/drift/drift-state.ts';
 import type { RunningVersions } from '../../domain/drift/node-drift.ts';
-import type { PatchHome } from '../written-values.ts';
-import type { Layer, Subject } from './layer.ts';
+import type { PatchDestination } from '../written-values.ts';
+import type { PatchLayer, ToolSetting } from './layer.ts';
 
 /** The paths are relative to the folder and use forward slashes. */
-export type FormFiles = ReadonlyMap<string, string>;
+export type FileTextsByPath = ReadonlyMap<string, string>;
 
 /** Records where the tool's own fields set each subject for a machine. */
-export type OwnPlaces = Readonly<Partial<Record<Subject, FolderPlace | undefined>>>;
+export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderPlace | undefined>>>;
 
-export interface FormNode {
+export interface FolderNodeEntry {
   readonly name: string;
   /** If true, a variable hides all or part of the host name, so `name` is only a description. */
   readonly isNameHidden?: boolean;
@@ -23,8 +23,8 @@ export interface FormNode {
   /** These are the requested versions and schematic. A value is null if it cannot be read. */
   readonly wanted: RunningVersions;
   /** The layers are in the order in which they apply, so the last one wins. */
-  readonly layers: readonly Layer[];
-  readonly own: OwnPlaces;
+  readonly layers: readonly PatchLayer[];
+  readonly own: ToolFieldLocations;
 }
 
 /** The private output folder replaces this text in a command. */
@@ -35,7 +35,7 @@ export const nodePlaceholder = '{node}';
 export const filePlaceholder = '{file}';
 
 /** Describes how the folder's own tool generates complete configurations. */
-export interface FormProgram {
+export interface GeneratorCommand {
   /** The command runs in the folder, because some tools look for their secrets there. It is empty if unknown. */
   readonly command: readonly string[];
   /** This explains why the command must not run now, or is null if it may. */
@@ -53,19 +53,19 @@ export interface FormProgram {
 }
 
 /** Describes a folder in a tool's format, as far as it can be read without running the tool. */
-export interface FolderForm {
-  readonly nodes: readonly FormNode[];
-  readonly program: FormProgram;
+export interface ParsedToolFolder {
+  readonly nodes: readonly FolderNodeEntry[];
+  readonly program: GeneratorCommand;
   /** These errors are in addition to those of the layers. */
   readonly mistakes: readonly FolderFileError[];
   readonly notes: readonly FolderNote[];
   /** Returns where and how to write a patch for one machine, or for all machines if `node` is null. */
-  home(node: FormNode | null): PatchHome;
+  home(node: FolderNodeEntry | null): PatchDestination;
 }
 
-export interface FormDefinition {
+export interface FolderFormatDefinition {
   /** Each pattern must match some name at the top level of a folder in this format. */
   readonly marks: readonly RegExp[];
   /** Returns null if the folder turns out to be in another format. */
-  read(files: FormFiles): FolderForm | null;
+  read(files: FileTextsByPath): ParsedToolFolder | null;
 }

@@ -4,12 +4,16 @@ import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
-import { type LineFinder, lazyLineFinder, readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { hasSignature, withoutSignature } from '../sops.ts';
-import type { Filled } from './fill.ts';
+import {
+  createLazyLineFinder,
+  type LineFinder,
+  parseConfigDocuments,
+} from '../../talosctl/parse/configuration-documents.ts';
+import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
+import type { FilledTemplate } from './fill.ts';
 
 /** Holds one of a folder's patches, as far as it can be read without the folder's tool. */
-export interface Layer {
+export interface PatchLayer {
   /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigurationDocument[];
@@ -29,7 +33,7 @@ export interface Layer {
 }
 
 /** Finds field names both in YAML keys and in the paths of a JSON patch. */
-function namesIn(text: string): ReadonlySet<string> {
+function extractFieldNames(text: string): ReadonlySet<string> {
   const fields = [...text.matchAll(/^[\s-]*["']?([^\s"':{}]+)["']?\s*:/gm)].map(([, name = '']) => name);
   const paths = [...text.matchAll(/\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/g)].flatMap(([, path = '']) =>
     path.split('/'),
@@ -41,9 +45,9 @@ function namesIn(text: string): ReadonlySet<string> {
 const isJsonPatch = (text: string): boolean => /^(?:\s|#.*(?:\n|$)|---)*(?:-\s|\[)/.test(text);
 
 /** Wraps the text of a file that is not a template. */
-export const plain = (text: string): Filled => ({ text, left: '' });
+export const asPlainTemplate = (text: string): FilledTemplate => ({ text, left: '' });
 
-const nothing = {
+const emptyLayer = {
   documents: [],
   sets: new Set<string>(),
   isEncrypted: false,
@@ -52,39 +56,40 @@ const nothing = {
 };
 
 /** @param filled - null if the patch is a template that only its tool can read */
-export function parseLayer(file: string, filled: Filled | null, original: string, firstLine = 1): Layer {
-  const below = (line: number): number => line + firstLine - 1;
-  const unread = { ...nothing, file, sets: namesIn(original), isUnread: true } as const;
+export function parseLayer(file: string, filled: FilledTemplate | null, original: string, firstLine = 1): PatchLayer {
+  const toFileLine = (line: number): number => line + firstLine - 1;
+  const unread = { ...emptyLayer, file, sets: extractFieldNames(original), isUnread: true } as const;
   if (filled === null || isJsonPatch(filled.text)) return unread;
   const { text, left, certain } = filled;
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) {
     // A template expression may expand to more than a value, so a parse error is not the file's fault.
     if (/\{\{|\{%/.test(original)) return unread;
-    const line = read.line === null ? null : below(read.line);
+    const line = read.line === null ? null : toFileLine(read.line);
     return { ...unread, mistake: { file, line, reason: read.reason } };
   }
-  const find = lazyLineFinder(text);
+  const find = createLazyLineFinder(text);
   const undecided = left.split('\n').findIndex((line) => line.trim() !== '');
   return {
-    ...nothing,
+    ...emptyLayer,
     file,
-    documents: withoutSignature(read.documents),
-    sets: namesIn(left),
+    documents: withoutSopsMetadata(read.documents),
+    sets: extractFieldNames(left),
     certain,
-    ...(undecided !== -1 && { undecidedLine: below(undecided + 1) }),
-    isEncrypted: hasSignature(read.documents),
+    ...(undecided !== -1 && { undecidedLine: toFileLine(undecided + 1) }),
+    isEncrypted: hasSopsMetadata(read.documents),
     lineOf(...field) {
       const line = find(...field);
-      return line === null ? null : below(line);
+      return line === null ? null : toFileLine(line);
     },
   };
 }
 
 /** Adds the leading "v" if it is missing, as in "v1.13.3". */
-export const withV = (version: string | null): string | null => (version === null ? null : version.replace(/^v?/, 'v'));
+export const withVersionPrefix = (version: string | null): string | null =>
+  version === null ? null : version.replace(/^v?/, 'v');
 
-type LayerContent = Pick<Layer, 'documents' | 'sets'>;
+type LayerContent = Pick<PatchLayer, 'documents' | 'sets'>;
 
 /** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
 function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVersions> {
@@ -101,11 +106,11 @@ function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVer
 }
 
 /** Returns the versions that a machine should run. A patch may override the image that the tool sets. */
-export const wantedWith = (base: RunningVersions, layers: readonly LayerContent[]): RunningVersions =>
+export const resolveDesiredVersions = (base: RunningVersions, layers: readonly LayerContent[]): RunningVersions =>
   Object.assign({}, base, ...layers.map(getPatchVersions)) as RunningVersions;
 
 /** Tools have their own fields for these settings, so they need no patch. */
-export type Subject =
+export type ToolSetting =
   | 'talos'
   | 'schematic'
   | 'kubernetes'
@@ -119,7 +124,7 @@ export type Subject =
   | 'clusterName'
   | 'endpoint';
 
-const subjects: readonly (readonly [place: RegExp, subject: Subject])[] = [
+const settingPatterns: readonly (readonly [place: RegExp, subject: ToolSetting])[] = [
   [/^running Talos/, 'talos'],
   [/^running schematic/, 'schematic'],
   [/^running Kubernetes/, 'kubernetes'],
@@ -135,14 +140,14 @@ const subjects: readonly (readonly [place: RegExp, subject: Subject])[] = [
   [/^v1alpha1 cluster\.controlPlane|^KubeClusterConfig endpoint/, 'endpoint'],
 ];
 
-const installer = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig installer/;
+const installerPathPattern = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig installer/;
 
 const getImageTag = (value: unknown): string | null =>
   typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null;
 
 /** Returns the tool setting that a difference concerns, or null if only a patch can set it. */
-export function findToolSetting({ kind, path, folder, node }: Difference): Subject | null {
-  const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
-  if (installer.test(place)) return getImageTag(folder) === getImageTag(node) ? 'schematic' : 'talos';
-  return subjects.find(([pattern]) => pattern.test(place))?.[1] ?? null;
+export function findToolSetting({ kind, path, folder, node }: Difference): ToolSetting | null {
+  const fieldKey = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
+  if (installerPathPattern.test(fieldKey)) return getImageTag(folder) === getImageTag(node) ? 'schematic' : 'talos';
+  return settingPatterns.find(([pattern]) => pattern.test(fieldKey))?.[1] ?? null;
 }

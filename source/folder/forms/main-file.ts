@@ -1,51 +1,51 @@
 import type { FolderFileError, FolderPlace } from '../../domain/drift/drift-state.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
-import { createLineFinder, readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { createLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { fillTemplate, fillVariables, parseVariables } from './fill.ts';
-import type { FormFiles } from './form.ts';
-import { type Layer, parseLayer, plain } from './layer.ts';
+import type { FileTextsByPath } from './form.ts';
+import { asPlainTemplate, type PatchLayer, parseLayer } from './layer.ts';
 
-type Path = readonly (string | number)[];
+type YamlPath = readonly (string | number)[];
 
 /** Gives access to a tool's main file, e.g. talconfig.yaml. */
-export interface MainFile {
+export interface ToolMainFile {
   readonly file: string;
   readonly mistake: FolderFileError | null;
   /** Returns the value at this path, or undefined if there is none. */
-  at(...path: Path): unknown;
+  at(...path: YamlPath): unknown;
   /** Returns the value as a string if it is an unencrypted string or number. */
-  text(...path: Path): string | null;
-  list(...path: Path): readonly unknown[];
+  text(...path: YamlPath): string | null;
+  list(...path: YamlPath): readonly unknown[];
   /** Returns where the value at this path is defined, which may be in a variables file. Returns undefined if unset. */
-  place(...path: Path): FolderPlace | undefined;
+  place(...path: YamlPath): FolderPlace | undefined;
   /** Returns the patch at this path, which is either a string or inline YAML. */
-  patch(...path: Path): Layer;
+  patch(...path: YamlPath): PatchLayer;
   /** Substitutes the variables in a text. */
   fill(text: string): string;
 }
 
-const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
 /** @param variables - variable files, which may be missing; the first to define a name wins. Null if the tool has none. */
-export function readMainFile(files: FormFiles, file: string, variables: readonly string[] | null): MainFile {
+export function readMainFile(files: FileTextsByPath, file: string, variables: readonly string[] | null): ToolMainFile {
   const original = files.get(file) ?? '';
   const known = (variables ?? [])
     .toReversed()
     .flatMap((name) =>
       [...parseVariables(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
     );
-  const places = new Map(known);
+  const definitions = new Map(known);
   const names = new Map(known.filter(([, { value }]) => !isOpenValue(value)).map(([key, { value }]) => [key, value]));
   const fill = (text: string): string => (variables === null ? text : fillVariables(text, names));
   const text = fill(original);
   const lines = original.split('\n');
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   const main = 'documents' in read ? read.documents[0] : undefined;
   const find = createLineFinder(text);
-  const at = (...path: Path): unknown =>
-    path.reduce<unknown>((value, step) => (isFields(value) ? value[step] : undefined), main?.value);
-  const lineOf = (...path: Path): number => (main && find(main, path)) ?? 1;
+  const at = (...path: YamlPath): unknown =>
+    path.reduce<unknown>((value, step) => (isObject(value) ? value[step] : undefined), main?.value);
+  const lineOf = (...path: YamlPath): number => (main && find(main, path)) ?? 1;
 
   return {
     file,
@@ -64,8 +64,8 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
       if (at(...path) === undefined) return undefined;
       const line = lineOf(...path);
       const variable = /:\s*["']?\$\{?(\w+)\}?["']?\s*(?:#.*)?$/.exec(lines[line - 1] ?? '')?.[1];
-      const there = places.get(variable ?? '');
-      return there ? { file: there.file, line: there.line } : { file, line };
+      const definition = definitions.get(variable ?? '');
+      return definition ? { file: definition.file, line: definition.line } : { file, line };
     },
     patch(...path) {
       const value = at(...path);
@@ -77,7 +77,7 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
       const whole = JSON.stringify(value) ?? '';
       // The patch is inline YAML, so its fields are looked up in the main file.
       return {
-        ...parseLayer(file, plain(whole), whole),
+        ...parseLayer(file, asPlainTemplate(whole), whole),
         lineOf: (_document, steps) => lineOf(...path, ...steps.map(String)),
       };
     },

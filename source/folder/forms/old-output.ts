@@ -1,16 +1,16 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import type { FormFiles, FormNode } from './form.ts';
+import type { FileTextsByPath, FolderNodeEntry } from './form.ts';
 
 /**
  * Returns a note for each generated file of a machine that has since been removed or renamed.
  * @param output - the tool's default output folder, with a trailing slash
  * @param source - the tool's main file
  */
-export function oldOutput(
-  files: FormFiles,
+export function findStaleOutputFiles(
+  files: FileTextsByPath,
   output: string,
   source: string,
-  nodes: readonly FormNode[],
+  nodes: readonly FolderNodeEntry[],
 ): readonly FolderNote[] {
   return [...files.keys()]
     .filter((file) => file.startsWith(output) && /\.ya?ml$/.test(file))

@@ -3,54 +3,62 @@ import pLimit from 'p-limit';
 import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import type { LocalProgram, RunProgram } from '../../talosctl/child.ts';
-import type { Program } from '../../talosctl/commands.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { inPrivateFolder, withPrivateFile } from '../../talosctl/private-file.ts';
+import type { LocalProgram, ProgramRunner } from '../../talosctl/child.ts';
+import type { TalosctlExecutable } from '../../talosctl/commands.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { withPrivateFile, withPrivateFolder } from '../../talosctl/private-file.ts';
 import type { CallResult } from '../../talosctl/runner.ts';
 import { listFiles } from '../list-files.ts';
-import { getPipelineError, getRendererError, passphraseNeeded, type Renderer, wantsPassphrase } from '../renderer.ts';
-import { keyMissing, lacksKey } from '../sops.ts';
-import { thenAgain } from '../whole.ts';
 import {
-  type FolderForm,
-  type FormFiles,
-  type FormNode,
+  getPipelineError,
+  getRendererError,
+  isPassphraseError,
+  passphraseNeededMessage,
+  type Renderer,
+} from '../renderer.ts';
+import { isMissingKeyError, missingKeyFailure } from '../sops.ts';
+import { refreshHint } from '../whole.ts';
+import {
+  type FileTextsByPath,
+  type FolderNodeEntry,
   filePlaceholder,
   nodePlaceholder,
   outputPlaceholder,
+  type ParsedToolFolder,
 } from './form.ts';
-import type { Layer } from './layer.ts';
-import type { ReadFormFiles } from './registry.ts';
+import type { PatchLayer } from './layer.ts';
+import type { ToolFolderFiles } from './registry.ts';
 
-interface Failed {
+interface FailedRender {
   readonly answer: CallResult;
   /** This is the tool's error message, on one line. */
   readonly words: string;
-  readonly files: FormFiles;
-  readonly layers: readonly Layer[];
+  readonly files: FileTextsByPath;
+  readonly layers: readonly PatchLayer[];
 }
 
-const encryptedFile = ({ files }: Failed): string | undefined => {
+const findEncryptedFile = ({ files }: FailedRender): string | undefined => {
   const found = [...files].filter(([, text]) => /^sops:/m.test(text)).map(([file]) => file);
   return found.find((file) => /secret/i.test(file)) ?? found[0];
 };
 
 /** These rules translate misleading tool messages. The first rule that identifies a file wins. */
-const rules: readonly ((failed: Failed) => FolderFileError | undefined)[] = [
+const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefined)[] = [
   (failed) => {
-    const file = wantsPassphrase(failed.answer) ? encryptedFile(failed) : undefined;
-    return file === undefined ? undefined : { file, line: null, reason: passphraseNeeded, next: `Then ${thenAgain()}` };
+    const file = isPassphraseError(failed.answer) ? findEncryptedFile(failed) : undefined;
+    return file === undefined
+      ? undefined
+      : { file, line: null, reason: passphraseNeededMessage, next: `Then ${refreshHint()}` };
   },
   (failed) => {
-    const file = lacksKey(failed.answer.stderr) ? encryptedFile(failed) : undefined;
-    return file === undefined ? undefined : { file, line: null, ...keyMissing };
+    const file = isMissingKeyError(failed.answer.stderr) ? findEncryptedFile(failed) : undefined;
+    return file === undefined ? undefined : { file, line: null, ...missingKeyFailure };
   },
   ({ answer, layers }) => {
     // The tool uses a patch that it cannot decrypt as it is, so `sops` shows up as an unknown key.
     const isMeant = /unknown keys? found[\s\S]*^\s*sops:/m.test(answer.stderr);
     const layer = isMeant ? layers.find(({ isEncrypted }) => isEncrypted) : undefined;
-    return layer && { file: layer.file, line: null, ...keyMissing };
+    return layer && { file: layer.file, line: null, ...missingKeyFailure };
   },
   ({ answer, words, layers }) => {
     const broken = /yaml: /.test(answer.stderr) ? layers.find(({ mistake }) => mistake) : undefined;
@@ -67,8 +75,8 @@ const rules: readonly ((failed: Failed) => FolderFileError | undefined)[] = [
     };
   },
   ({ words, files }) => {
-    const gone = [...words.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
-    const file = /not found|no such file/.test(words) ? gone.find((one) => !files.has(one)) : undefined;
+    const mentioned = [...words.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
+    const file = /not found|no such file/.test(words) ? mentioned.find((one) => !files.has(one)) : undefined;
     return file === undefined ? undefined : { file, line: null, reason: `missing (${words})`, next: 'Put it back.' };
   },
   ({ words, files }) => {
@@ -81,18 +89,22 @@ const rules: readonly ((failed: Failed) => FolderFileError | undefined)[] = [
 ];
 
 /** With this message the tool exits with code 0, but its result is wrong. */
-const lies = /^.*new secrets will be generated.*$/im;
+const newSecretsPattern = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
-function explain(answer: CallResult, form: FolderForm, files: FormFiles): FolderFileError | null {
-  const lie = lies.exec(answer.stdout)?.[0];
-  const failure = getPipelineError(answer) ?? lie;
+function explainRenderFailure(
+  answer: CallResult,
+  form: ParsedToolFolder,
+  files: FileTextsByPath,
+): FolderFileError | null {
+  const newSecretsLine = newSecretsPattern.exec(answer.stdout)?.[0];
+  const failure = getPipelineError(answer) ?? newSecretsLine;
   if (failure === undefined) return null;
   // Go programs prefix their log messages with a timestamp.
   const words = failure.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
   const layers = form.nodes.flatMap((node) => node.layers);
   const failed = { answer, words, files, layers };
-  for (const rule of rules) {
+  for (const rule of failureRules) {
     const mistake = rule(failed);
     if (mistake) return mistake;
   }
@@ -100,9 +112,9 @@ function explain(answer: CallResult, form: FolderForm, files: FormFiles): Folder
 }
 
 /** The timeout is long because the tool may call a password manager or use the network. */
-const timeoutMs = 60_000;
+const renderTimeoutMs = 60_000;
 /** Each render runs in its own process. */
-const atOnce = 2;
+const maxParallelRenders = 2;
 
 /** Holds a complete configuration that the tool has generated. */
 export interface RenderOutput {
@@ -111,32 +123,32 @@ export interface RenderOutput {
   readonly documents: readonly ConfigurationDocument[];
 }
 
-export interface Outputs {
+export interface RenderResult {
   readonly outputs: readonly RenderOutput[];
   readonly mistakes: readonly FolderFileError[];
 }
 
-export interface FormTools {
+export interface ToolRenderContext {
   readonly renderer: Renderer;
-  readonly run: RunProgram;
-  readonly talosctl: Program;
+  readonly run: ProgramRunner;
+  readonly talosctl: TalosctlExecutable;
 }
 
-export interface RenderJob extends ReadFormFiles {
+export interface RenderJob extends ToolFolderFiles {
   readonly folder: string;
-  readonly form: FolderForm;
+  readonly form: ParsedToolFolder;
 }
 
-const nothing: Outputs = { outputs: [], mistakes: [] };
-const joined = (some: readonly Outputs[]): Outputs => ({
-  outputs: some.flatMap(({ outputs }) => outputs),
-  mistakes: some.flatMap(({ mistakes }) => mistakes),
+const emptyRenderResult: RenderResult = { outputs: [], mistakes: [] };
+const mergeResults = (results: readonly RenderResult[]): RenderResult => ({
+  outputs: results.flatMap(({ outputs }) => outputs),
+  mistakes: results.flatMap(({ mistakes }) => mistakes),
 });
 
 function buildRenderProgram(
   { folder, form }: RenderJob,
   output: string,
-  node: FormNode | null,
+  node: FolderNodeEntry | null,
   signal: AbortSignal,
 ): LocalProgram {
   const [file = '', ...words] = form.program.command.map((word) =>
@@ -145,11 +157,11 @@ function buildRenderProgram(
       .replaceAll(nodePlaceholder, node?.id ?? '')
       .replaceAll(filePlaceholder, node?.place.file ?? ''),
   );
-  return { file, arguments: words, folder, timeoutMs, signal };
+  return { file, arguments: words, folder, timeoutMs: renderTimeoutMs, signal };
 }
 
-function read(name: string, text: string): Outputs {
-  const found = readDocuments(text);
+function parseOutput(name: string, text: string): RenderResult {
+  const found = parseConfigDocuments(text);
   if ('documents' in found) return { outputs: [{ name, documents: found.documents }], mistakes: [] };
   return {
     outputs: [],
@@ -158,23 +170,23 @@ function read(name: string, text: string): Outputs {
 }
 
 /** Talos refuses whatever talosctl refuses. A failure to run talosctl is not reported as an error in the folder. */
-async function check(
-  made: Outputs,
+async function validateOutputs(
+  rendered: RenderResult,
   job: RenderJob,
-  tools: FormTools,
-  place: string,
+  tools: ToolRenderContext,
+  directory: string,
   signal: AbortSignal,
-): Promise<Outputs> {
-  if (!job.form.program.isUnchecked) return made;
+): Promise<RenderResult> {
+  if (!job.form.program.isUnchecked) return rendered;
   const { talosctl, run } = tools;
   const mistakes: FolderFileError[] = [];
-  for (const { name } of made.outputs) {
-    const words = ['validate', '--mode', 'cloud', '--config', path.join(place, `${name}.yaml`)];
+  for (const { name } of rendered.outputs) {
+    const words = ['validate', '--mode', 'cloud', '--config', path.join(directory, `${name}.yaml`)];
     const answer = await run({
       ...talosctl,
       arguments: [...talosctl.leadingArguments, ...words],
       folder: job.folder,
-      timeoutMs,
+      timeoutMs: renderTimeoutMs,
       signal,
     });
     const failure = answer.failure ? null : getRendererError(answer);
@@ -186,33 +198,33 @@ async function check(
       next: `Correct the patches of ${name}: ${job.form.program.command[0]} does not check them.`,
     });
   }
-  return joined([made, { outputs: [], mistakes }]);
+  return mergeResults([rendered, { outputs: [], mistakes }]);
 }
 
 /** Runs the tool once for all machines. If it stops halfway, the remaining outputs are missing rather than stale. */
-function renderAll(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
-  return inPrivateFolder(async (place) => {
-    const answer = await tools.run(buildRenderProgram(job, place, null, signal));
-    const mistake = explain(answer, job.form, job.files);
+function renderAllNodes(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
+  return withPrivateFolder(async (directory) => {
+    const answer = await tools.run(buildRenderProgram(job, directory, null, signal));
+    const mistake = explainRenderFailure(answer, job.form, job.files);
     // Output with newly generated secrets is discarded, as it would look like another cluster's configuration.
-    if (mistake && answer.exitCode === 0) return { ...nothing, mistakes: [mistake] };
-    const list = await listFiles(place, /\.ya?ml$/, signal);
-    const made: Outputs[] = [];
+    if (mistake && answer.exitCode === 0) return { ...emptyRenderResult, mistakes: [mistake] };
+    const list = await listFiles(directory, /\.ya?ml$/, signal);
+    const rendered: RenderResult[] = [];
     for (const { file, path: at } of 'files' in list ? list.files : []) {
       const found = await readTextFile(at);
-      if (found && 'text' in found) made.push(read(file.replace(/\.ya?ml$/, ''), found.text));
+      if (found && 'text' in found) rendered.push(parseOutput(file.replace(/\.ya?ml$/, ''), found.text));
     }
-    const all = joined([...made, { ...nothing, mistakes: mistake ? [mistake] : [] }]);
-    return check(all, job, tools, place, signal);
+    const all = mergeResults([...rendered, { ...emptyRenderResult, mistakes: mistake ? [mistake] : [] }]);
+    return validateOutputs(all, job, tools, directory, signal);
   });
 }
 
 /** Applies the machine's file as a patch, because the tool leaves it out. */
-async function withNodeFile(
+async function applyNodeFilePatch(
   text: string,
-  node: FormNode,
+  node: FolderNodeEntry,
   job: RenderJob,
-  { run, talosctl }: FormTools,
+  { run, talosctl }: ToolRenderContext,
   signal: AbortSignal,
 ): Promise<CallResult> {
   return withPrivateFile('base.yaml', text, (base) => {
@@ -221,14 +233,19 @@ async function withNodeFile(
       ...talosctl,
       arguments: [...talosctl.leadingArguments, ...words],
       folder: job.folder,
-      timeoutMs,
+      timeoutMs: renderTimeoutMs,
       signal,
     });
   });
 }
 
 /** Runs the tool again with its reveal option only if a value is hidden. Older versions hide nothing and reject it. */
-async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<CallResult> {
+async function runToolForNode(
+  node: FolderNodeEntry,
+  job: RenderJob,
+  { run }: ToolRenderContext,
+  signal: AbortSignal,
+): Promise<CallResult> {
   const program = buildRenderProgram(job, '', node, signal);
   const answer = await run(program);
   const { reveals } = job.form.program;
@@ -236,38 +253,43 @@ async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal
   return isHidden ? run({ ...program, arguments: [...program.arguments, reveals] }) : answer;
 }
 
-async function renderOne(node: FormNode, job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
-  const first = await runOne(node, job, tools, signal);
-  const isDone = explain(first, job.form, job.files) !== null || !job.form.program.lacksNodeFile;
-  const answer = isDone ? first : await withNodeFile(first.stdout, node, job, tools, signal);
-  const mistake = explain(answer, job.form, job.files);
-  return mistake ? { outputs: [], mistakes: [mistake] } : read(node.id, answer.stdout);
+async function renderNode(
+  node: FolderNodeEntry,
+  job: RenderJob,
+  tools: ToolRenderContext,
+  signal: AbortSignal,
+): Promise<RenderResult> {
+  const first = await runToolForNode(node, job, tools, signal);
+  const isDone = explainRenderFailure(first, job.form, job.files) !== null || !job.form.program.lacksNodeFile;
+  const answer = isDone ? first : await applyNodeFilePatch(first.stdout, node, job, tools, signal);
+  const mistake = explainRenderFailure(answer, job.form, job.files);
+  return mistake ? { outputs: [], mistakes: [mistake] } : parseOutput(node.id, answer.stdout);
 }
 
 /** If the tool fails in the same way for the first two machines, it is not run for the others. */
-async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
-  const turn = pLimit(atOnce);
-  const renderSome = (nodes: readonly FormNode[]): Promise<readonly Outputs[]> =>
-    Promise.all(nodes.map((node) => turn(() => renderOne(node, job, tools, signal))));
+async function renderEachNode(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
+  const limit = pLimit(maxParallelRenders);
+  const renderSome = (nodes: readonly FolderNodeEntry[]): Promise<readonly RenderResult[]> =>
+    Promise.all(nodes.map((node) => limit(() => renderNode(node, job, tools, signal))));
   const first = await renderSome(job.form.nodes.slice(0, 2));
   const reasons = new Set(first.map(({ mistakes }) => JSON.stringify(mistakes)));
-  const isHopeless = reasons.size === 1 && first.every(({ outputs }) => outputs.length === 0);
-  return joined(isHopeless ? first : [...first, ...(await renderSome(job.form.nodes.slice(2)))]);
+  const failsForAll = reasons.size === 1 && first.every(({ outputs }) => outputs.length === 0);
+  return mergeResults(failsForAll ? first : [...first, ...(await renderSome(job.form.nodes.slice(2)))]);
 }
 
-const jobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify([form.program.command, folder, state]);
+const getJobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify([form.program.command, folder, state]);
 
 /** Returns true if the tool would have to run and may ask for a password or a fingerprint. */
-export const wouldPromptUser = (job: RenderJob, { renderer }: FormTools): boolean =>
-  job.form.program.asksUser === true && !renderer.knows(jobKey(job));
+export const wouldPromptUser = (job: RenderJob, { renderer }: ToolRenderContext): boolean =>
+  job.form.program.asksUser === true && !renderer.knows(getJobKey(job));
 
 /** Runs the folder's tool to generate its configurations, once for each state of the folder. */
-export function renderForm(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
+export function renderToolFolder(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
   const isForAll = job.form.program.command.some((word) => word.includes(outputPlaceholder));
   return tools.renderer.keep(
     {
-      key: jobKey(job),
-      make: () => (isForAll ? renderAll : renderEach)(job, tools, signal),
+      key: getJobKey(job),
+      make: () => (isForAll ? renderAllNodes : renderEachNode)(job, tools, signal),
       hasFailed: ({ mistakes }) => mistakes.length > 0,
     },
     signal,

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { type Fields, isFields } from '../../domain/fields.ts';
 
 /** The Image Factory writes a schematic's fields in this order. */
-const order = [
+const schematicFieldOrder = [
   'overlay',
   'image',
   'name',
@@ -15,36 +15,36 @@ const order = [
 ];
 
 const sortMapEntries = (one: { key: unknown }, other: { key: unknown }): number =>
-  order.indexOf(String(one.key)) - order.indexOf(String(other.key));
+  schematicFieldOrder.indexOf(String(one.key)) - schematicFieldOrder.indexOf(String(other.key));
 
 /** Returns true for a string that no YAML writer would quote. */
-const isPlain = (value: unknown): boolean =>
+const isPlainScalar = (value: unknown): boolean =>
   typeof value === 'string' &&
   /^-?[A-Za-z][\w./=,-]*$/.test(value) &&
   !/^(true|false|yes|no|on|off|null|[yn])$/i.test(value);
 
 /** Returns null if any field is unknown, and undefined if no fields remain. */
-function writtenFields(fields: Fields): unknown {
+function normalizeFields(fields: Fields): unknown {
   const entries = Object.entries(fields)
-    .map(([key, one]) => [key, order.includes(key) ? written(one) : null] as const)
+    .map(([key, one]) => [key, schematicFieldOrder.includes(key) ? normalizeValue(one) : null] as const)
     .filter(([, one]) => one !== undefined);
   if (entries.some(([, one]) => one === null)) return null;
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 /** Returns the value as the factory writes it: undefined if it is omitted, and null if that is unknown. */
-function written(value: unknown): unknown {
-  if (isFields(value)) return writtenFields(value);
-  if (Array.isArray(value) && value.length > 0) return value.every(isPlain) ? value : null;
-  if (isPlain(value)) return value;
+function normalizeValue(value: unknown): unknown {
+  if (isFields(value)) return normalizeFields(value);
+  if (Array.isArray(value) && value.length > 0) return value.every(isPlainScalar) ? value : null;
+  if (isPlainScalar(value)) return value;
   if (value === true) return true;
   return value === null || value === false || Array.isArray(value) ? undefined : null;
 }
 
 /** Computes the Image Factory's ID for a schematic, a hash of its text. Returns null if it has unknown fields. */
-export function schematicId(schematic: unknown): string | null {
-  const made = isFields(schematic) ? writtenFields(schematic) : null;
-  if (made === null) return null;
-  const text = stringify({ customization: {}, ...(made as Fields) }, { indent: 4, lineWidth: 0, sortMapEntries });
+export function computeSchematicId(schematic: unknown): string | null {
+  const normalized = isFields(schematic) ? normalizeFields(schematic) : null;
+  if (normalized === null) return null;
+  const text = stringify({ customization: {}, ...(normalized as Fields) }, { indent: 4, lineWidth: 0, sortMapEntries });
   return createHash('sha256').update(text).digest('hex');
 }

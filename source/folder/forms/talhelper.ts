@@ -5,28 +5,28 @@ import { emptySchematic, parseImage, parseInstallerName } from '../../domain/ima
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill.ts';
 import {
-  type FolderForm,
-  type FormDefinition,
-  type FormFiles,
-  type FormNode,
-  type OwnPlaces,
+  type FileTextsByPath,
+  type FolderFormatDefinition,
+  type FolderNodeEntry,
   outputPlaceholder,
+  type ParsedToolFolder,
+  type ToolFieldLocations,
 } from './form.ts';
-import { type Layer, parseLayer, wantedWith, withV } from './layer.ts';
-import { type MainFile, readMainFile } from './main-file.ts';
-import { oldOutput } from './old-output.ts';
-import { schematicId } from './schematic-id.ts';
+import { type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
+import { readMainFile, type ToolMainFile } from './main-file.ts';
+import { findStaleOutputFiles } from './old-output.ts';
+import { computeSchematicId } from './schematic-id.ts';
 
-const mark = /^talconfig\.ya?ml$/;
-const variables = ['talenv.yaml', 'talenv.sops.yaml', 'talenv.yml', 'talenv.sops.yml'];
-const secrets = /^talsecret(?:\.sops)?\.ya?ml$/;
-const output = 'clusterconfig/';
+const mainFilePattern = /^talconfig\.ya?ml$/;
+const variableFileNames = ['talenv.yaml', 'talenv.sops.yaml', 'talenv.yml', 'talenv.sops.yml'];
+const secretsFilePattern = /^talsecret(?:\.sops)?\.ya?ml$/;
+const defaultOutputFolder = 'clusterconfig/';
 
 /** The last release of talhelper does not support this Talos version. */
-const endedWith = 'v1.14.0';
+const firstUnsupportedTalos = 'v1.14.0';
 
 /** A patch is either inline text or "@" followed by a file path. */
-function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): Layer {
+function readPatch(files: FileTextsByPath, main: ToolMainFile, ...path: readonly (string | number)[]): PatchLayer {
   const written = main.at(...path);
   if (typeof written !== 'string' || !written.startsWith('@')) return main.patch(...path);
   const file = written.slice(1).replace(/^\.\//, '');
@@ -38,7 +38,7 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
 }
 
 /** Early talhelper versions had these patch fields. Only the tool knows if it still applies them, and in what order. */
-function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] {
+function readDeprecatedPatches(main: ToolMainFile, ...path: readonly (string | number)[]): readonly PatchLayer[] {
   return ['inlinePatch', 'configPatches'].flatMap((name) => {
     const place = main.place(...path, name);
     if (!place) return [];
@@ -48,13 +48,17 @@ function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): re
   });
 }
 
-const patchesAt = (files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] => [
-  ...deprecatedAt(main, ...path),
-  ...main.list(...path, 'patches').map((_, index) => patchAt(files, main, ...path, 'patches', index)),
+const readPatches = (
+  files: FileTextsByPath,
+  main: ToolMainFile,
+  ...path: readonly (string | number)[]
+): readonly PatchLayer[] => [
+  ...readDeprecatedPatches(main, ...path),
+  ...main.list(...path, 'patches').map((_, index) => readPatch(files, main, ...path, 'patches', index)),
 ];
 
 /** Covers the talhelper fields that map to the same configuration path in every Talos version that it supports. */
-function ownLayer({ main, field, isControlPlane }: Entry): Layer {
+function buildToolFieldsLayer({ main, field, isControlPlane }: NodeEntry): PatchLayer {
   const schedules = main.at('allowSchedulingOnControlPlanes') ?? main.at('allowSchedulingOnMasters');
   const value = {
     machine: {
@@ -68,15 +72,15 @@ function ownLayer({ main, field, isControlPlane }: Entry): Layer {
 }
 
 /** `field` looks in the machine's own fields first, then in those of its group. */
-interface Entry {
-  readonly main: MainFile;
+interface NodeEntry {
+  readonly main: ToolMainFile;
   readonly path: readonly ['nodes', number];
   readonly isControlPlane: boolean;
   readonly group: 'controlPlane' | 'worker';
   field(name: string): unknown;
 }
 
-function entryAt(main: MainFile, index: number): Entry {
+function readNodeEntry(main: ToolMainFile, index: number): NodeEntry {
   const path = ['nodes', index] as const;
   const isControlPlane = main.at(...path, 'controlPlane') === true;
   const group = isControlPlane ? 'controlPlane' : 'worker';
@@ -89,27 +93,27 @@ function entryAt(main: MainFile, index: number): Entry {
   };
 }
 
-function listNodeLayers(files: FormFiles, entry: Entry): readonly Layer[] {
+function listNodeLayers(files: FileTextsByPath, entry: NodeEntry): readonly PatchLayer[] {
   const { main, path, group } = entry;
-  const talos = withV(main.text('talosVersion'));
-  const isOld = talos !== null && compareVersions(talos, endedWith) < 0;
+  const talos = withVersionPrefix(main.text('talosVersion'));
+  const isOld = talos !== null && compareVersions(talos, firstUnsupportedTalos) < 0;
   return [
-    ...(isOld ? [ownLayer(entry)] : []),
-    ...(main.at(...path, 'overridePatches') === true ? [] : patchesAt(files, main, group)),
-    ...patchesAt(files, main, ...path),
+    ...(isOld ? [buildToolFieldsLayer(entry)] : []),
+    ...(main.at(...path, 'overridePatches') === true ? [] : readPatches(files, main, group)),
+    ...readPatches(files, main, ...path),
     // Unlike in other tools, the patches for all nodes come last.
-    ...patchesAt(files, main),
+    ...readPatches(files, main),
   ];
 }
 
-function getNodeSchematicId({ field }: Entry): string | null {
+function getNodeSchematicId({ field }: NodeEntry): string | null {
   const image = parseImage(String(field('talosImageURL') ?? ''));
   if (image) return parseInstallerName(image)?.schematic ?? null;
   const schematic = field('schematic');
-  return schematic === undefined ? emptySchematic : schematicId(schematic);
+  return schematic === undefined ? emptySchematic : computeSchematicId(schematic);
 }
 
-function locateToolFields({ main, path, group }: Entry): OwnPlaces {
+function locateToolFields({ main, path, group }: NodeEntry): ToolFieldLocations {
   const locate = (...names: readonly string[]) =>
     names.map((name) => main.place(...path, name) ?? main.place(group, name)).find((place) => place);
   return {
@@ -129,20 +133,20 @@ function locateToolFields({ main, path, group }: Entry): OwnPlaces {
 }
 
 /** A variable may hide the domain of a host name, or all of it. */
-function getNodeName({ main, path }: Entry): string {
+function getNodeName({ main, path }: NodeEntry): string {
   const [label] = String(main.at(...path, 'hostname') ?? '').split('.');
   const short = label && !isOpenValue(label) ? label : null;
   return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
 }
 
-function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode {
-  const entry = entryAt(main, index);
+function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): FolderNodeEntry {
+  const entry = readNodeEntry(main, index);
   const { path, isControlPlane } = entry;
   const name = getNodeName(entry);
   const layers = listNodeLayers(files, entry);
   const base = {
-    talos: withV(main.text('talosVersion')),
-    kubernetes: withV(main.text('kubernetesVersion')),
+    talos: withVersionPrefix(main.text('talosVersion')),
+    kubernetes: withVersionPrefix(main.text('kubernetesVersion')),
     schematic: getNodeSchematicId(entry),
   };
   return {
@@ -152,24 +156,31 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode {
     addresses: (main.text(...path, 'ipAddress') ?? '').split(/[\s,]+/).filter(Boolean),
     role: isControlPlane ? 'controlplane' : 'worker',
     place: main.place(...path) ?? { file: main.file, line: 1 },
-    wanted: wantedWith(base, layers),
+    wanted: resolveDesiredVersions(base, layers),
     layers,
     own: locateToolFields(entry),
   };
 }
 
-function notesOn(files: FormFiles, main: MainFile, nodes: readonly FormNode[]): readonly FolderNote[] {
-  const version = withV(main.text('talosVersion'));
-  const isTooNew = version !== null && compareVersions(version, endedWith) >= 0;
-  const ended: FolderNote = {
+function collectFolderNotes(
+  files: FileTextsByPath,
+  main: ToolMainFile,
+  nodes: readonly FolderNodeEntry[],
+): readonly FolderNote[] {
+  const version = withVersionPrefix(main.text('talosVersion'));
+  const isTooNew = version !== null && compareVersions(version, firstUnsupportedTalos) >= 0;
+  const unsupportedNote: FolderNote = {
     ...(main.place('talosVersion') ?? { file: main.file, line: null }),
     reason: 'talhelper is no longer maintained, and its last version does not support Talos 1.14',
     next: 'Move the folder to topf or talstomize, which the authors of talhelper name as its successors.',
   };
-  return [...(isTooNew ? [ended] : []), ...oldOutput(files, output, main.file, nodes)];
+  return [
+    ...(isTooNew ? [unsupportedNote] : []),
+    ...findStaleOutputFiles(files, defaultOutputFolder, main.file, nodes),
+  ];
 }
 
-const refusal: FolderNote = {
+const missingSecretsNote: FolderNote = {
   file: 'talsecret.sops.yaml',
   line: null,
   reason: 'missing: talhelper would generate new secrets for the whole cluster, so it is not run',
@@ -177,7 +188,7 @@ const refusal: FolderNote = {
 };
 
 /** Patches in talhelper are strings in a list, with each dollar sign doubled. */
-const asEntry = (patch: string): string =>
+const formatPatchEntry = (patch: string): string =>
   [
     'patches:',
     '  - |-',
@@ -189,25 +200,25 @@ const asEntry = (patch: string): string =>
     '',
   ].join('\n');
 
-export const talhelper: FormDefinition = {
-  marks: [mark],
-  read(files): FolderForm | null {
-    const file = [...files.keys()].find((name) => mark.test(name));
+export const talhelperFormat: FolderFormatDefinition = {
+  marks: [mainFilePattern],
+  read(files): ParsedToolFolder | null {
+    const file = [...files.keys()].find((name) => mainFilePattern.test(name));
     if (file === undefined) return null;
-    const main = readMainFile(files, file, variables);
-    const nodes = main.list('nodes').map((_, index) => nodeAt(files, main, index));
+    const main = readMainFile(files, file, variableFileNames);
+    const nodes = main.list('nodes').map((_, index) => readNode(files, main, index));
     return {
       nodes,
       program: {
         command: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', outputPlaceholder],
-        refusal: [...files.keys()].some((name) => secrets.test(name)) ? null : refusal,
+        refusal: [...files.keys()].some((name) => secretsFilePattern.test(name)) ? null : missingSecretsNote,
       },
       mistakes: main.mistake ? [main.mistake] : [],
-      notes: notesOn(files, main, nodes),
+      notes: collectFolderNotes(files, main, nodes),
       home: (node) => ({
         file,
         where: node ? `in the entry of ${node.name}` : 'at the top level',
-        write: asEntry,
+        write: formatPatchEntry,
       }),
     };
   },

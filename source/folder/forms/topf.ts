@@ -1,70 +1,78 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
 import { emptySchematic } from '../../domain/image-reference.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import type { NamedValue } from './conditions.ts';
-import { fillTemplate, type Names } from './fill.ts';
-import { type FolderForm, type FormDefinition, type FormFiles, type FormNode, outputPlaceholder } from './form.ts';
-import { type Layer, parseLayer, plain, wantedWith, withV } from './layer.ts';
-import { type MainFile, readMainFile } from './main-file.ts';
-import { schematicId } from './schematic-id.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import type { TemplateValue } from './conditions.ts';
+import { fillTemplate, type TemplateVariables } from './fill.ts';
+import {
+  type FileTextsByPath,
+  type FolderFormatDefinition,
+  type FolderNodeEntry,
+  outputPlaceholder,
+  type ParsedToolFolder,
+} from './form.ts';
+import { asPlainTemplate, type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
+import { readMainFile, type ToolMainFile } from './main-file.ts';
+import { computeSchematicId } from './schematic-id.ts';
 
-const mark = /^topf\.ya?ml$/;
+const mainFilePattern = /^topf\.ya?ml$/;
 /** topf reads every file whose name contains this, not only those that end with it. */
-const patch = /\.ya?ml/;
+const patchFilePattern = /\.ya?ml/;
 const isTemplate = (file: string): boolean => file.endsWith('.tpl');
 
 /** Normalises a path to match the keys of `files`: no leading "./", and a trailing slash. */
-const below = (path: string): string => path.replace(/^\.\/?/, '').replace(/([^/])$/, '$1/');
+const toFolderPrefix = (path: string): string => path.replace(/^\.\/?/, '').replace(/([^/])$/, '$1/');
 
 /** Sorts folders by name, each together with everything inside it. */
-const byPath = (one: string, other: string): number => {
+const comparePaths = (one: string, other: string): number => {
   const [a, b] = [one, other].map((file) => file.replaceAll('/', '\0')) as [string, string];
   return a < b ? -1 : 1;
 };
 
 /** Returns a name such as ".Node.Data.disk" for each leaf of the value. */
-function namesFor(prefix: string, value: unknown): readonly (readonly [string, NamedValue])[] {
+function flattenVariables(prefix: string, value: unknown): readonly (readonly [string, TemplateValue])[] {
   if (typeof value !== 'object' || value === null) {
-    return value === null || value === undefined ? [] : [[prefix, value as NamedValue]];
+    return value === null || value === undefined ? [] : [[prefix, value as TemplateValue]];
   }
-  return Object.entries(value).flatMap(([key, one]) => namesFor(`${prefix}.${key}`, one));
+  return Object.entries(value).flatMap(([key, one]) => flattenVariables(`${prefix}.${key}`, one));
 }
 
-function getNodeVariables(main: MainFile, index: number): Names {
+function getNodeVariables(main: ToolMainFile, index: number): TemplateVariables {
   const [host, role, ip] = ['host', 'role', 'ip'].map((key) => main.at('nodes', index, key));
   return new Map([
-    ...namesFor('.ClusterName', main.at('clusterName')),
-    ...namesFor('.ClusterEndpoint', main.at('clusterEndpoint')),
-    ...namesFor('.KubernetesVersion', main.at('kubernetesVersion')),
-    ...namesFor('.TalosVersion', main.at('talosVersion')),
-    ...namesFor('.Data', main.at('data')),
-    ...namesFor('.Node.Host', host),
-    ...namesFor('.Node.Role', role),
-    ...namesFor('.Node.IP', ip),
-    ...namesFor('.Node.Data', main.at('nodes', index, 'data')),
+    ...flattenVariables('.ClusterName', main.at('clusterName')),
+    ...flattenVariables('.ClusterEndpoint', main.at('clusterEndpoint')),
+    ...flattenVariables('.KubernetesVersion', main.at('kubernetesVersion')),
+    ...flattenVariables('.TalosVersion', main.at('talosVersion')),
+    ...flattenVariables('.Data', main.at('data')),
+    ...flattenVariables('.Node.Host', host),
+    ...flattenVariables('.Node.Role', role),
+    ...flattenVariables('.Node.IP', ip),
+    ...flattenVariables('.Node.Data', main.at('nodes', index, 'data')),
   ]);
 }
 
-function layersIn(files: FormFiles, folder: string, names: Names): readonly Layer[] {
+function readFolderLayers(files: FileTextsByPath, folder: string, names: TemplateVariables): readonly PatchLayer[] {
   return [...files]
-    .filter(([file]) => file.startsWith(folder) && patch.test(file.slice(folder.length)))
-    .toSorted(([one], [other]) => byPath(one, other))
-    .map(([file, text]) => parseLayer(file, isTemplate(file) ? fillTemplate(text, names) : plain(text), text));
+    .filter(([file]) => file.startsWith(folder) && patchFilePattern.test(file.slice(folder.length)))
+    .toSorted(([one], [other]) => comparePaths(one, other))
+    .map(([file, text]) =>
+      parseLayer(file, isTemplate(file) ? fillTemplate(text, names) : asPlainTemplate(text), text),
+    );
 }
 
 /** The value is either an ID or "@" followed by the path of a schematic file. */
-function resolveSchematicId(files: FormFiles, written: string | null, names: Names): string | null {
+function resolveSchematicId(files: FileTextsByPath, written: string | null, names: TemplateVariables): string | null {
   if (written === null) return emptySchematic;
   if (!written.startsWith('@')) return written;
   const file = written.slice(1).replace(/^\.\//, '');
   const text = files.get(file) ?? '';
-  const filled = isTemplate(file) ? fillTemplate(text, names) : plain(text);
+  const filled = isTemplate(file) ? fillTemplate(text, names) : asPlainTemplate(text);
   if (filled?.left.trim() !== '') return null;
-  const read = readDocuments(filled.text);
-  return 'documents' in read ? schematicId(read.documents[0]?.value) : null;
+  const read = parseConfigDocuments(filled.text);
+  return 'documents' in read ? computeSchematicId(read.documents[0]?.value) : null;
 }
 
-function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | null {
+function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): FolderNodeEntry | null {
   const path = ['nodes', index] as const;
   const name = main.text(...path, 'host');
   const role = main.text(...path, 'role');
@@ -72,11 +80,11 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
   const text = (key: string): string | null => main.text(...path, key) ?? main.text(key);
   const locate = (key: string) => main.place(...path, key) ?? main.place(key);
   const names = getNodeVariables(main, index);
-  const top = below(main.text('patchesDir') ?? '');
-  const layers = ['all', role ?? '', `node/${name}`].flatMap((at) => layersIn(files, `${top}${at}/`, names));
+  const top = toFolderPrefix(main.text('patchesDir') ?? '');
+  const layers = ['all', role ?? '', `node/${name}`].flatMap((at) => readFolderLayers(files, `${top}${at}/`, names));
   const base = {
-    talos: withV(text('talosVersion')),
-    kubernetes: withV(main.text('kubernetesVersion')),
+    talos: withVersionPrefix(text('talosVersion')),
+    kubernetes: withVersionPrefix(main.text('kubernetesVersion')),
     schematic: resolveSchematicId(files, text('schematicId'), names),
   };
   return {
@@ -85,7 +93,7 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
     addresses: [main.text(...path, 'ip')].filter((one) => one !== null),
     role: role === 'worker' ? 'worker' : 'controlplane',
     place: main.place(...path) ?? { file: main.file, line: 1 },
-    wanted: wantedWith(base, layers),
+    wanted: resolveDesiredVersions(base, layers),
     layers,
     own: {
       talos: locate('talosVersion'),
@@ -99,7 +107,7 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
 }
 
 /** topf reads the backup copies that editors leave behind as patches. */
-const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
+const editorBackupNotes = (nodes: readonly FolderNodeEntry[]): readonly FolderNote[] =>
   nodes
     .flatMap(({ layers }) => layers.map(({ file }) => file))
     .filter((file) => !/\.ya?ml(?:\.tpl)?$/.test(file))
@@ -111,7 +119,7 @@ const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
     }));
 
 /** Without the secrets file, topf would generate new secrets and might store them in clear text. */
-function findMissingSecretsNote(files: FormFiles, main: MainFile): FolderNote | null {
+function findMissingSecretsNote(files: FileTextsByPath, main: ToolMainFile): FolderNote | null {
   const file = (main.text('secretsPath') ?? 'secrets.yaml').replace(/^\.\//, '');
   const isElsewhere = /^(?:\/|\.\.)/.test(file) || main.text('secretsProvider') !== null;
   if (isElsewhere || files.has(file)) return null;
@@ -123,14 +131,14 @@ function findMissingSecretsNote(files: FormFiles, main: MainFile): FolderNote | 
   };
 }
 
-export const topf: FormDefinition = {
-  marks: [mark],
-  read(files): FolderForm | null {
-    const file = [...files.keys()].find((name) => mark.test(name));
+export const topfFormat: FolderFormatDefinition = {
+  marks: [mainFilePattern],
+  read(files): ParsedToolFolder | null {
+    const file = [...files.keys()].find((name) => mainFilePattern.test(name));
     if (file === undefined) return null;
     const main = readMainFile(files, file, null);
-    const nodes = main.list('nodes').flatMap((_, index) => nodeAt(files, main, index) ?? []);
-    const top = below(main.text('patchesDir') ?? '');
+    const nodes = main.list('nodes').flatMap((_, index) => readNode(files, main, index) ?? []);
+    const top = toFolderPrefix(main.text('patchesDir') ?? '');
     return {
       nodes,
       program: {
@@ -140,7 +148,7 @@ export const topf: FormDefinition = {
         addsNothing: true,
       },
       mistakes: main.mistake ? [main.mistake] : [],
-      notes: copies(nodes),
+      notes: editorBackupNotes(nodes),
       home: (node) => ({
         file: `${top}${node ? `node/${node.name}` : 'all'}/90-from-the-cluster.yaml`,
         where: null,

@@ -5,17 +5,17 @@ import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { withLayers } from '../../domain/drift/layers.ts';
 import { firstLabel } from '../../domain/drift/match-nodes.ts';
-import type { GoodFile } from '../list-files.ts';
+import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
-import { getShortNodeName, isRunningNodeCalled, type RunningNode } from '../running.ts';
-import { withoutSignature } from '../sops.ts';
+import { getShortNodeName, hasRunningNodeName, type RunningNode } from '../running.ts';
+import { withoutSopsMetadata } from '../sops.ts';
 import type { PatchCall } from './recipes.ts';
 
-type Patch = Pick<GoodFile, 'file' | 'path' | 'documents'>;
+type LoosePatch = Pick<ParsedFile, 'file' | 'path' | 'documents'>;
 type PatchMatch = Omit<Assignment, 'file'>;
 type Role = 'controlplane' | 'worker';
 
-export interface Evidence {
+export interface AssignmentEvidence {
   readonly answers: PatchAnswers;
   readonly calls: readonly PatchCall[];
   readonly nodes: readonly RunningNode[];
@@ -36,29 +36,29 @@ const splitPatchPath = (file: string): readonly string[] =>
     .split(/[\\/]/)
     .map((step) => step.replace(/^patch(?:es)?[-_.]|[-_.]patch(?:es)?$/, ''));
 
-function groupCalled(word: string): Role | 'all' | null {
+function parseGroupName(word: string): Role | 'all' | null {
   if (/^(?:control[-_]?planes?|cp|masters?)$/.test(word)) return 'controlplane';
   if (/^workers?$/.test(word)) return 'worker';
   return /^(?:all|common|global|shared)$/.test(word) ? 'all' : null;
 }
 
-const withAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): readonly RunningNode[] =>
+const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): readonly RunningNode[] =>
   nodes.filter(({ address, addresses = [] }) => [address, ...addresses].some((one) => wanted.includes(one)));
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
-function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
+function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const { hostname, addresses } = getConfigurationFacts(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
-  if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name))) return createMatch([name], 'hostname');
-  const steps = splitPatchPath(file).filter((step) => groupCalled(step) === null);
-  const called = nodes.filter((node) => steps.some((step) => isRunningNodeCalled(node, step)));
-  if (called.length === 1) return createMatch(called.map(getShortNodeName), 'name');
-  const owners = withAddress(nodes, addresses);
+  if (name !== null && nodes.some((node) => hasRunningNodeName(node, name))) return createMatch([name], 'hostname');
+  const steps = splitPatchPath(file).filter((step) => parseGroupName(step) === null);
+  const matching = nodes.filter((node) => steps.some((step) => hasRunningNodeName(node, step)));
+  if (matching.length === 1) return createMatch(matching.map(getShortNodeName), 'name');
+  const owners = filterByAddress(nodes, addresses);
   if (owners.length === 1) return createMatch(owners.map(getShortNodeName), 'address');
   return name === null ? null : createMatch([name], 'hostname');
 }
 
-function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): PatchNodes {
+function mergeTargets(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): PatchNodes {
   const [first, ...others] = new Set(parts.filter((part) => typeof part === 'string'));
   if (first === 'all' || others.length > 0) return 'all';
   // Without a cluster, a role cannot be expanded into node names.
@@ -69,15 +69,15 @@ function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): 
 }
 
 /** Returns the files that a command argument refers to. If several have that name, the one nearest the top wins. */
-function findMatchingPatches(pattern: string, patches: readonly Patch[]): readonly Patch[] {
+function findMatchingPatches(pattern: string, patches: readonly LoosePatch[]): readonly LoosePatch[] {
   const escaped = pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
-  const ending = new RegExp(`/${escaped}$`);
-  const all = patches.filter((patch) => ending.test(patch.path.replaceAll(path.sep, '/')));
+  const suffixPattern = new RegExp(`/${escaped}$`);
+  const all = patches.filter((patch) => suffixPattern.test(patch.path.replaceAll(path.sep, '/')));
   return pattern.includes('*') ? all : all.toSorted((a, b) => a.file.length - b.file.length).slice(0, 1);
 }
 
 /** Records one use of a patch in a command. */
-interface Use {
+interface PatchUse {
   readonly file: string;
   readonly call: PatchCall;
   /** This is null if the command does not name its nodes. */
@@ -86,13 +86,17 @@ interface Use {
   readonly stage: number;
 }
 
-function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly RunningNode[]): readonly Use[] {
+function listPatchUses(
+  call: PatchCall,
+  patches: readonly LoosePatch[],
+  nodes: readonly RunningNode[],
+): readonly PatchUse[] {
   const named = call.patches.filter(({ pattern }) => !pattern.includes('*'));
   const own = named
     .flatMap(({ pattern }) => findMatchingPatches(pattern, patches))
-    .flatMap((one) => ownNode(one, nodes)?.nodes ?? []);
+    .flatMap((one) => matchSingleNode(one, nodes)?.nodes ?? []);
   const targeted = call.nodes.flatMap((name) =>
-    nodes.filter((node) => isRunningNodeCalled(node, name) || node.addresses?.includes(name)),
+    nodes.filter((node) => hasRunningNodeName(node, name) || node.addresses?.includes(name)),
   );
   // A command that uses one machine's patch is for that machine.
   const only = [...new Set([...own, ...targeted.map(getShortNodeName)])];
@@ -104,7 +108,7 @@ function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly Runn
   });
 }
 
-function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): PatchMatch | null {
+function matchByRecipe(uses: readonly PatchUse[], nodes: readonly RunningNode[]): PatchMatch | null {
   const clear = uses.filter((use) => use.nodes !== null);
   const inScripts = clear.filter(({ call }) => !/\.md$/i.test(call.file));
   const used = inScripts.length > 0 ? inScripts : clear;
@@ -112,46 +116,46 @@ function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): PatchMat
   if (!first) return null;
   const parts = used.map((use) => use.nodes ?? []);
   return {
-    nodes: together(parts, nodes),
+    nodes: mergeTargets(parts, nodes),
     by: { kind: 'recipe', file: first.call.file, line: first.call.line },
   };
 }
 
-function byLayout(file: string): PatchMatch | null {
+function matchByLayout(file: string): PatchMatch | null {
   const target = parsePatchTarget(file);
   if (!target) return null;
   if (typeof target === 'string') return createMatch(target, 'layout');
-  return groupCalled(target.node) ? null : createMatch([target.node], 'layout');
+  return parseGroupName(target.node) ? null : createMatch([target.node], 'layout');
 }
 
 /** A name such as cp1.yaml or hosts/attic.yaml indicates a single machine. */
-const isOfOneMachine = ({ file, documents }: Patch): boolean =>
+const isForOneMachine = ({ file, documents }: LoosePatch): boolean =>
   getConfigurationFacts(documents).addresses.length > 0 ||
   splitPatchPath(file).some(
     (step, at, all) =>
       /(?:^|[-_])(?:control[-_]?plane|cp|master|worker|node|w)[-_]?\d+$/.test(step) ||
-      (/^(?:nodes?|hosts?|machines)$/.test(all[at - 1] ?? '') && groupCalled(step) === null),
+      (/^(?:nodes?|hosts?|machines)$/.test(all[at - 1] ?? '') && parseGroupName(step) === null),
   );
 
 /** Recognises paths such as controlplane.yaml, workers/a.yaml and cp1.yaml. */
-export const roleInPath = (file: string): Role | null =>
+export const findRoleInPath = (file: string): Role | null =>
   splitPatchPath(file)
-    .map((step) => groupCalled(step.replace(/[-_]?\d+$/, '')))
+    .map((step) => parseGroupName(step.replace(/[-_]?\d+$/, '')))
     .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;
 
-function byRole(patch: Patch): PatchMatch | null {
+function matchByRole(patch: LoosePatch): PatchMatch | null {
   const { role } = getConfigurationFacts(patch.documents);
   if (role) return createMatch(role, 'type');
-  const named = splitPatchPath(patch.file).flatMap((step) => groupCalled(step) ?? []);
+  const named = splitPatchPath(patch.file).flatMap((step) => parseGroupName(step) ?? []);
   const group = named.find((one) => one !== 'all') ?? named[0];
   return group ? createMatch(group, 'name') : null;
 }
 
 /** Matches the nodes that already have everything that the patch sets. */
-function byNodes({ documents }: Patch, { nodes, running }: Evidence): PatchMatch | null {
+function matchByRunningConfig({ documents }: LoosePatch, { nodes, running }: AssignmentEvidence): PatchMatch | null {
   const having = nodes.filter(({ address }) => {
     const own = running.get(address);
-    const patched = own && withLayers(own, [withoutSignature(documents)]);
+    const patched = own && withLayers(own, [withoutSopsMetadata(documents)]);
     return own && patched && compareConfigurations(patched, own, () => null).length === 0;
   });
   const [first] = having;
@@ -161,43 +165,48 @@ function byNodes({ documents }: Patch, { nodes, running }: Evidence): PatchMatch
   return createMatch(isRole && first.role ? first.role : having.map(getShortNodeName), 'nodes');
 }
 
-function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
+function matchBySimilarName({ file }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const name = `-${splitPatchPath(file).join('-').replaceAll('_', '-')}-`;
-  const called = nodes.map(getShortNodeName).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
-  return called.length > 0 ? createMatch(called, 'similar name') : null;
+  const matching = nodes.map(getShortNodeName).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
+  return matching.length > 0 ? createMatch(matching, 'similar name') : null;
 }
 
-function matchByRoleWord({ file }: Patch): PatchMatch {
+function matchByRoleWord({ file }: LoosePatch): PatchMatch {
   const words = splitPatchPath(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
-  const group = words.map(groupCalled).find((one) => one !== null);
+  const group = words.map(parseGroupName).find((one) => one !== null);
   return group ? createMatch(group, 'similar name') : createMatch('all', 'nothing');
 }
 
-function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): PatchMatch {
+function assignPatch(patch: LoosePatch, uses: readonly PatchUse[], evidence: AssignmentEvidence): PatchMatch {
   const { answers, nodes } = evidence;
   const answer = Object.hasOwn(answers, patch.file) ? answers[patch.file] : undefined;
   if (answer) return createMatch(answer, 'config');
-  const explicit = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
+  const explicit = matchSingleNode(patch, nodes) ?? matchByRecipe(uses, nodes) ?? matchByLayout(patch.file);
   if (explicit) return explicit;
   // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
-  if (isOfOneMachine(patch))
-    return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? createMatch([], 'nothing');
-  return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? matchByRoleWord(patch);
+  if (isForOneMachine(patch))
+    return matchBySimilarName(patch, nodes) ?? matchByRunningConfig(patch, evidence) ?? createMatch([], 'nothing');
+  return (
+    matchByRole(patch) ??
+    matchBySimilarName(patch, nodes) ??
+    matchByRunningConfig(patch, evidence) ??
+    matchByRoleWord(patch)
+  );
 }
 
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */
-export function assignPatches(patches: readonly Patch[], evidence: Evidence): readonly Assignment[] {
-  const uses = evidence.calls.flatMap((call) => usesIn(call, patches, evidence.nodes));
+export function assignPatches(patches: readonly LoosePatch[], evidence: AssignmentEvidence): readonly Assignment[] {
+  const uses = evidence.calls.flatMap((call) => listPatchUses(call, patches, evidence.nodes));
   const answered = Object.keys(evidence.answers);
-  const placed = patches.map((patch) => {
+  const ordered = patches.map((patch) => {
     const { file } = patch;
     const own = uses.filter((use) => use.file === file);
-    const one = { file, ...assign(patch, own, evidence) };
+    const one = { file, ...assignPatch(patch, own, evidence) };
     if (one.by.kind === 'config') return { one, stage: -1, at: answered.indexOf(file) };
     const [use] = own;
     if (use) return { one, stage: use.stage, at: uses.indexOf(use) };
     const stage = typeof one.nodes === 'string' ? Number(one.nodes !== 'all') : 3;
     return { one, stage, at: uses.length };
   });
-  return placed.sort((a, b) => a.stage - b.stage || a.at - b.at).map(({ one }) => one);
+  return ordered.sort((a, b) => a.stage - b.stage || a.at - b.at).map(({ one }) => one);
 }

@@ -6,37 +6,45 @@ import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
 import { mayHavePatches, type PatchFile, parsePatchTarget } from '../patches.ts';
-import { brokenSecrets, decryptCommand, hasSecrets, plainFolder, withProblem } from '../plain.ts';
-import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
+import {
+  buildSopsCommand,
+  findUnreadableSecrets,
+  isSecretsBundle,
+  parsePatchFolder,
+  toFileWithProblem,
+} from '../plain.ts';
+import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import type { RunningCluster } from '../running.ts';
-import { isOfTalos, wholeConfigurations } from '../whole.ts';
-import { type PlainFolder, readValues } from '../written-values.ts';
+import { findCompleteConfigs, isTalosDocument } from '../whole.ts';
+import { type PatchFolder, readClusterValues } from '../written-values.ts';
 import { assignPatches } from './assign.ts';
 import { readPatchCalls } from './recipes.ts';
 
 /** Helm values may also have a `cluster` key, but with other fields than these. */
-const clusterFields =
+const talosClusterFieldPattern =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
 
 function isPatchDocument(document: ConfigurationDocument): boolean {
   const { apiVersion, kind, machine, cluster } = document.value;
   if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
-  const isCluster = isFields(cluster) && Object.keys(cluster).some((name) => clusterFields.test(name));
+  const isCluster = isFields(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));
   const isMachine = isFields(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
-  return isOfTalos(document) && (isMachine || isCluster);
+  return isTalosDocument(document) && (isMachine || isCluster);
 }
 
 /** Recognises patches by their content. An unreadable file counts if it looks like a patch. */
-export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
-  const whole = wholeConfigurations(files).entries.filter(({ problem }) => problem === undefined);
+export function findPatchFiles(files: readonly FileReadResult[]): readonly FileReadResult[] {
+  const whole = findCompleteConfigs(files).entries.filter(({ problem }) => problem === undefined);
   return files
-    .filter((one) => !whole.some(({ file }) => file === one.file) && one !== brokenSecrets(files))
+    .filter((one) => !whole.some(({ file }) => file === one.file) && one !== findUnreadableSecrets(files))
     .filter((one) =>
-      isGood(one) ? one.documents.some(isPatchDocument) : one.isLikely || parsePatchTarget(one.file) !== undefined,
+      isParsedFile(one)
+        ? one.documents.some(isPatchDocument)
+        : one.isLikely || parsePatchTarget(one.file) !== undefined,
     );
 }
 
-export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'readFromNodes'> {
+export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readFromNodes'> {
   /** If true, a patch whose nodes are only guessed counts for its whole role, unless the nodes show which have it. */
   readonly isCautious?: boolean;
   /** These are the patch assignments for this folder from config.json. */
@@ -44,23 +52,26 @@ export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'readFromNod
 }
 
 /** If a patch's nodes are only guessed, this assigns it to all nodes that fit its machine.type. */
-export function widened(one: Assignment, patches: readonly Pick<PatchFile, 'file' | 'documents'>[]): Assignment {
+export function widenGuessedAssignment(
+  one: Assignment,
+  patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
+): Assignment {
   if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
   const { role } = getConfigurationFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
 
-async function otherPatches(folder: string, signal: AbortSignal): Promise<readonly ReadFile[]> {
+async function readNonYamlPatches(folder: string, signal: AbortSignal): Promise<readonly FileReadResult[]> {
   const list = await listFiles(folder, /\.(?:json|patch)$/i, signal);
   const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
-  return patchesAmong(files).filter(isGood);
+  return findPatchFiles(files).filter(isParsedFile);
 }
 
 /** The nodes' configurations are only read if the folder alone leaves an assignment uncertain. */
-export async function assignAll(
+export async function resolveAssignments(
   folder: string,
   patches: Parameters<typeof assignPatches>[0],
-  { answers, nodes, readFromNodes }: HeapOptions,
+  { answers, nodes, readFromNodes }: LooseFilesOptions,
   signal: AbortSignal,
 ): Promise<readonly Assignment[]> {
   const isAnswered = patches.every(({ file }) => Object.hasOwn(answers, file));
@@ -72,10 +83,11 @@ export async function assignAll(
 }
 
 /** Several secrets files belong to several clusters, so in that case only a top-level one is used. */
-function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['secrets'] {
-  const all = files.filter(hasSecrets);
-  const own = (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? brokenSecrets(files);
-  if (own) return isGood(own) ? own : { ...withProblem(own), problem: own.mistake.reason };
+function pickSecretsFile(folder: string, files: readonly FileReadResult[]): PatchFolder['secrets'] {
+  const all = files.filter(isSecretsBundle);
+  const own =
+    (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? findUnreadableSecrets(files);
+  if (own) return isParsedFile(own) ? own : { ...toFileWithProblem(own), problem: own.mistake.reason };
   const [file, documents, lineOf] = ['secrets.yaml', [], () => null];
   return {
     file,
@@ -95,45 +107,49 @@ function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['
  */
 export async function readPatchFolder(
   folder: string,
-  files: readonly ReadFile[],
+  files: readonly FileReadResult[],
   unlisted: readonly FolderFileError[],
-  options: HeapOptions,
+  options: LooseFilesOptions,
   signal: AbortSignal,
-): Promise<PlainFolder | null> {
-  const plain = plainFolder(folder, files, unlisted);
-  const { entries } = wholeConfigurations(files);
+): Promise<PatchFolder | null> {
+  const plain = parsePatchFolder(folder, files, unlisted);
+  const { entries } = findCompleteConfigs(files);
   if (!plain?.patches.length && entries.some(({ problem }) => problem === undefined)) return null;
-  const patchFiles = [...patchesAmong(files), ...(await otherPatches(folder, signal))];
+  const patchFiles = [...findPatchFiles(files), ...(await readNonYamlPatches(folder, signal))];
   const isStandard = patchFiles.every(({ file }) => parsePatchTarget(file) && /\.ya?ml$/i.test(file));
-  if (!patchFiles.some(isGood)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
+  if (!patchFiles.some(isParsedFile)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
   if (plain && isStandard && Object.keys(options.answers).length === 0) return plain;
 
-  const read = patchFiles.map(withProblem);
-  const assigned = await assignAll(folder, read, options, signal);
+  const read = patchFiles.map(toFileWithProblem);
+  const assigned = await resolveAssignments(folder, read, options, signal);
   const patches = assigned.flatMap((assignment, rank): readonly PatchFile[] => {
     const { file } = assignment;
-    const { nodes } = options.isCautious ? widened(assignment, read) : assignment;
+    const { nodes } = options.isCautious ? widenGuessedAssignment(assignment, read) : assignment;
     const targets = typeof nodes === 'string' ? [nodes] : nodes.map((node) => ({ node }));
     return read
       .filter((one) => one.file === file)
       .flatMap((one) => targets.map((target) => ({ ...one, target, rank })));
   });
-  const { file: valuesFile, values: written, mistakes } = readValues(files.filter((one) => !patchFiles.includes(one)));
-  const isUsed = ({ file }: ReadFile): boolean => patches.some((one) => one.file === file);
+  const {
+    file: valuesFile,
+    values: written,
+    mistakes,
+  } = readClusterValues(files.filter((one) => !patchFiles.includes(one)));
+  const isUsed = ({ file }: FileReadResult): boolean => patches.some((one) => one.file === file);
   return {
-    ...{ path: folder, secrets: secretsAmong(folder, files), patches, written, valuesFile },
+    ...{ path: folder, secrets: pickSecretsFile(folder, files), patches, written, valuesFile },
     lost: unlisted.find(mayHavePatches) ?? null,
-    mistakes: [...mistakes, ...patchFiles.filter(isUsed).flatMap((one) => (isGood(one) ? [] : one.mistake))],
+    mistakes: [...mistakes, ...patchFiles.filter(isUsed).flatMap((one) => (isParsedFile(one) ? [] : one.mistake))],
     assignments: { patches: assigned, isConfirmed: assigned.every(({ by }) => by.kind === 'config') },
   };
 }
 
 /** Returns the decrypt command that `talos-tui trust --folder` allows, or null if no file is encrypted. */
-export async function commandOfSecrets(folder: string): Promise<readonly string[] | null> {
+export async function getFolderDecryptCommand(folder: string): Promise<readonly string[] | null> {
   const { signal } = new AbortController();
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
   const plain = await readPatchFolder(folder, files, [], { nodes: [], answers: {}, isCautious: true }, signal);
-  const command = plain ? decryptCommand(plain) : [];
+  const command = plain ? buildSopsCommand(plain) : [];
   return command.length === 0 ? null : command;
 }

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { upwards } from '../find-folder.ts';
+import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 import { type ListedFile, listFiles } from '../list-files.ts';
 
 type Role = 'controlplane' | 'worker';
@@ -26,45 +26,47 @@ export interface PatchCall {
 }
 
 /** This marker replaces a value that is only known when the script runs. */
-const unknown = '\uFFFD';
+const unknownValueMarker = '\uFFFD';
 
-const variable = /\$\$?\{(\w+)[^{}]*\}|\$\((\w+)\)|\$\$?(\w+)|\{\{-?\s*\.?(\w+)[^{}]*\}\}|\$?\{\{[^{}]*\}\}/g;
-const definition = /^\s*(?:(?:export|local|readonly)\s+)?(\w+)(?:\s*[:?]?=\s*|: +)(.+)$/;
-const loop = /\bfor (\w+) in ([^;]+)/;
+const variableUsePattern = /\$\$?\{(\w+)[^{}]*\}|\$\((\w+)\)|\$\$?(\w+)|\{\{-?\s*\.?(\w+)[^{}]*\}\}|\$?\{\{[^{}]*\}\}/g;
+const variableDefinitionPattern = /^\s*(?:(?:export|local|readonly)\s+)?(\w+)(?:\s*[:?]?=\s*|: +)(.+)$/;
+const forLoopPattern = /\bfor (\w+) in ([^;]+)/;
 
-type Variables = ReadonlyMap<string, string>;
+type ScriptVariables = ReadonlyMap<string, string>;
 
 /** A variable that is assigned several different values is treated as unknown. */
-function variablesIn(lines: readonly string[]): Variables {
+function collectVariables(lines: readonly string[]): ScriptVariables {
   const found = new Map<string, string>();
   for (const line of lines) {
-    const [, name, written] = loop.exec(line) ?? definition.exec(line) ?? [];
+    const [, name, written] = forLoopPattern.exec(line) ?? variableDefinitionPattern.exec(line) ?? [];
     if (name === undefined || written === undefined) continue;
     const value = written.replace(/\$\(wildcard ([^()]*)\)/g, '$1').replace(/["']|\s#.*/g, '');
     const isKnown = !/`|\$\(\w+\s/.test(value) && value.length < 2000 && (found.get(name) ?? value) === value;
-    found.set(name, isKnown ? value.trim() : unknown);
+    found.set(name, isKnown ? value.trim() : unknownValueMarker);
   }
   return found;
 }
 
-function expand(text: string, variables: Variables, depth = 3): string {
-  return text.replace(variable, (_all, ...names: readonly unknown[]) => {
+function expandVariables(text: string, variables: ScriptVariables, depth = 3): string {
+  return text.replace(variableUsePattern, (_all, ...names: readonly unknown[]) => {
     const value = variables.get(String(names.slice(0, 4).find((name) => name !== undefined)));
-    return value === undefined || depth === 0 ? unknown : expand(value, variables, depth - 1).slice(0, 2000);
+    return value === undefined || depth === 0
+      ? unknownValueMarker
+      : expandVariables(value, variables, depth - 1).slice(0, 2000);
   });
 }
 
 /** Expands loops such as `$(foreach patch,$(PATCHES),--config-patch @$(patch))`. */
-const withoutLoops = (text: string, variables: Variables): string =>
+const expandMakeForeach = (text: string, variables: ScriptVariables): string =>
   text.replace(/\$\(foreach (\w+), *([^,]*),([^,$]*)\$\(\1\)"?\)/g, (_all, _name, list: string, flag: string) =>
-    expand(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
+    expandVariables(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
       .split(/\s+/)
       .map((one) => flag + one)
       .join(' '),
   );
 
 /** A command may continue after a backslash or, in YAML, on a line that starts with a flag. */
-function commandsIn(text: string): readonly { readonly line: number; readonly text: string }[] {
+function splitCommands(text: string): readonly { readonly line: number; readonly text: string }[] {
   const commands: { line: number; text: string }[] = [];
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     const last = commands.at(-1);
@@ -76,66 +78,69 @@ function commandsIn(text: string): readonly { readonly line: number; readonly te
   return commands;
 }
 
-const patchFlag = /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
+const patchFlagPattern =
+  /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
 
 /** Drops unknown directories from the path. Returns null if the file name is unknown, as in a loop over nodes. */
 function toPathGlob(argument: string): string | null {
   const steps = argument.split('/');
-  const known = steps.slice(steps.findLastIndex((step) => step.includes(unknown) || /^\.*$/.test(step)) + 1);
+  const known = steps.slice(steps.findLastIndex((step) => step.includes(unknownValueMarker) || /^\.*$/.test(step)) + 1);
   return known.length === 0 || known[0]?.startsWith('*') ? null : known.join('/');
 }
 
-function roleIn(rest: string, isGenerate: boolean): Role | null {
+function findCommandRole(rest: string, isGenerate: boolean): Role | null {
   const named = isGenerate ? (/(?:--output-types|-t)[= ]+(\S+)/.exec(rest)?.[1] ?? '') : rest;
   const [isControlPlane, isWorker] = [/control-?plane/.test(named), /worker/.test(named)];
   if (isControlPlane === isWorker) return null;
   return isWorker ? 'worker' : 'controlplane';
 }
 
-export function patchCallsIn(file: string, text: string): readonly PatchCall[] {
-  const commands = commandsIn(text);
-  const variables = variablesIn(commands.map((one) => one.text));
+export function parsePatchCalls(file: string, text: string): readonly PatchCall[] {
+  const commands = splitCommands(text);
+  const variables = collectVariables(commands.map((one) => one.text));
   return commands.flatMap(({ line, text: written }): readonly PatchCall[] => {
     if (!/patch|talosctl/i.test(written) || /\bkubectl\b/.test(written)) return [];
-    const command = expand(withoutLoops(written, variables), variables).replace(/["']/g, '');
-    const patches = [...command.matchAll(patchFlag)].flatMap(([, flag, argument = '']): readonly PatchArgument[] => {
-      const pattern = toPathGlob(argument);
-      const role = flag === '-worker' ? 'worker' : 'controlplane';
-      return pattern === null ? [] : [{ pattern, role: flag ? role : null }];
-    });
+    const command = expandVariables(expandMakeForeach(written, variables), variables).replace(/["']/g, '');
+    const patches = [...command.matchAll(patchFlagPattern)].flatMap(
+      ([, flag, argument = '']): readonly PatchArgument[] => {
+        const pattern = toPathGlob(argument);
+        const role = flag === '-worker' ? 'worker' : 'controlplane';
+        return pattern === null ? [] : [{ pattern, role: flag ? role : null }];
+      },
+    );
     if (patches.length === 0) return [];
-    const rest = command.replace(patchFlag, ' ');
+    const rest = command.replace(patchFlagPattern, ' ');
     const isGenerate = /\bgen config\b/.test(rest);
     const named = /\s(?:--nodes|-n)[= ]+(\S+)/.exec(rest)?.[1]?.split(',') ?? [];
     const nodes = named.filter((one) => /^[\w.:-]+$/.test(one));
-    return [{ file, line, isGenerate, role: roleIn(rest, isGenerate), nodes, patches }];
+    return [{ file, line, isGenerate, role: findCommandRole(rest, isGenerate), nodes, patches }];
   });
 }
 
-const recipeFile = /^(?:(?:GNU)?makefile|justfile|.*taskfile.*\.ya?ml|.*\.(?:sh|bash|mk|just|md))$/i;
-const taskFile = /\.(?:ya?ml|just)$/;
+const recipeFilePattern = /^(?:(?:GNU)?makefile|justfile|.*taskfile.*\.ya?ml|.*\.(?:sh|bash|mk|just|md))$/i;
+const taskFilePattern = /\.(?:ya?ml|just)$/;
 
-async function listed(folder: string, names: RegExp, signal: AbortSignal, levels?: number) {
+async function listFilesOrEmpty(folder: string, names: RegExp, signal: AbortSignal, levels?: number) {
   const list = await listFiles(folder, names, signal, levels).catch(() => null);
   return list && 'files' in list ? list.files : [];
 }
 
 /** Searches the folder and its parents in the repository. Scripts come first, because a README also has examples. */
 export async function readPatchCalls(folder: string, signal: AbortSignal): Promise<readonly PatchCall[]> {
-  const files: ListedFile[] = [...(await listed(folder, recipeFile, signal))];
-  for (const above of await upwards(folder)) {
+  const files: ListedFile[] = [...(await listFilesOrEmpty(folder, recipeFilePattern, signal))];
+  for (const above of await listFoldersUpToRepoRoot(folder)) {
     files.push(
-      ...(await listed(above, recipeFile, signal, 1)),
-      ...(await listed(path.join(above, 'scripts'), recipeFile, signal, 2)),
-      ...(await listed(path.join(above, '.taskfiles'), taskFile, signal, 2)),
+      ...(await listFilesOrEmpty(above, recipeFilePattern, signal, 1)),
+      ...(await listFilesOrEmpty(path.join(above, 'scripts'), recipeFilePattern, signal, 2)),
+      ...(await listFilesOrEmpty(path.join(above, '.taskfiles'), taskFilePattern, signal, 2)),
     );
   }
-  const isText = (file: string): number => Number(/\.md$/i.test(file));
+  const readmeRank = (file: string): number => Number(/\.md$/i.test(file));
   const calls: PatchCall[] = [];
-  for (const file of [...new Set(files.map((one) => one.path))].sort((a, b) => isText(a) - isText(b))) {
+  for (const file of [...new Set(files.map((one) => one.path))].sort((a, b) => readmeRank(a) - readmeRank(b))) {
     const found = await readTextFile(file);
     if (found && 'text' in found && /patch|talosctl/i.test(found.text))
-      calls.push(...patchCallsIn(sanitizeLine(path.relative(folder, file)), found.text));
+      calls.push(...parsePatchCalls(sanitizeLine(path.relative(folder, file)), found.text));
   }
   return calls;
 }

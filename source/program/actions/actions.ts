@@ -17,7 +17,7 @@ export function openActions(
   engine: Engine,
   { settings, transport }: Pick<ClusterSetup, 'settings' | 'transport'>,
   getBusyReason: (address: string) => string | null,
-  forLog?: ActionOptions['forLog'],
+  forLog?: ActionOptions['logHint'],
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
   const actions = createActions({
@@ -47,7 +47,10 @@ export function openActions(
         dialled(transport, limits),
       ),
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(transport, limits)),
+      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
+        kubeconfig,
+        dialled(transport, limits),
+      ),
     evictPods: async (kubeconfig, name, limits, before) =>
       (await import('../../kubernetes/change-nodes.ts')).evictPods(
         kubeconfig,
@@ -57,7 +60,7 @@ export function openActions(
       ),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
-    forLog,
+    logHint: forLog,
     limits: {
       ...actionLimits,
       command: { ...actionLimits.command, drain: settings.upgrade.drainTimeout * 1000 },

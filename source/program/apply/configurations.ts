@@ -10,7 +10,7 @@ import { createCheck } from '../../state/apply/make-change.ts';
 import { createNewConfigurations, type NewConfigurations } from '../../state/apply/new-configurations.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/runner.ts';
-import { runProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child.ts';
 import { type FolderOpener, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -51,7 +51,7 @@ export function openConfigurations(
     publicKeyOf: getCertificatePublicKey,
     releases,
     checkText: createCheck({
-      run: runProgram,
+      run: runLocalProgram,
       programFor(talosVersion) {
         const { path, minor, version } = programFor(talosVersion, surveyStore.getState().cluster.programs);
         const own = { file: path, leadingArguments: [], environment: {} };

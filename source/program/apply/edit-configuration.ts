@@ -1,17 +1,17 @@
 import path from 'node:path';
-import { userPlaces } from '../../config/paths.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
 import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { pendingOn } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
-import type { RunProgram } from '../../talosctl/child.ts';
+import type { ProgramRunner } from '../../talosctl/child.ts';
 import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
-import { editable } from '../../talosctl/parse/editable-configuration.ts';
+import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
-import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
+import { restoreSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
-import { describeFileError, fileNamePart } from '../../text/file-words.ts';
+import { describeFileError, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
@@ -41,8 +41,8 @@ export function editFileFor(
   { clusterName, context }: Pick<ClusterState, 'clusterName' | 'context'>,
   name: string,
 ): string {
-  const cluster = fileNamePart(lastValue(clusterName) ?? context);
-  return path.join(stateFolder, 'edits', cluster, `${fileNamePart(name)}.yaml`);
+  const cluster = toFileNamePart(lastValue(clusterName) ?? context);
+  return path.join(stateFolder, 'edits', cluster, `${toFileNamePart(name)}.yaml`);
 }
 
 /** Returns the text that an edit starts from, or the reason why the node's configuration cannot be edited. */
@@ -51,7 +51,7 @@ function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> 
   if (pending !== null) return { problem: pendingReasons[pending] };
   const whole = (configurations.disk ?? configurations.active)?.text;
   if (whole === undefined) return { problem: 'the node has no configuration that can be read' };
-  const start = editable(whole);
+  const start = toEditableConfiguration(whole);
   return 'reason' in start ? { problem: `its configuration cannot be read: ${start.reason}` } : { whole, ...start };
 }
 
@@ -67,12 +67,12 @@ export async function configurationFromEdit(
   const edit = await readEdit(file);
   if (edit === null) return { problem: `${shown} does not exist: edit the configuration again` };
   if ('problem' in edit) return { problem: `${shown}: ${edit.problem}` };
-  const now = editable(keptText);
+  const now = toEditableConfiguration(keptText);
   if ('reason' in now) return { problem: `the node's configuration cannot be read: ${now.reason}` };
   if (edit.base !== hashEditBase(now.text)) {
     return { problem: "the node's configuration has changed since this edit began: edit it again" };
   }
-  const result = withSecrets(edit.text, now.secrets);
+  const result = restoreSecrets(edit.text, now.secrets);
   if ('text' in result) return { text: result.text };
   return { problem: `${shown}: ${result.reason}` };
 }
@@ -80,7 +80,7 @@ export async function configurationFromEdit(
 export interface EditorOptions {
   readonly engine: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>;
   readonly setup: Pick<ClusterSetup, 'stateFolder' | 'program'>;
-  readonly run: RunProgram;
+  readonly run: ProgramRunner;
   readonly now: () => number;
 }
 
@@ -118,7 +118,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
   }
 
   async function check(text: string, start: Start): Promise<ConfigurationErrors> {
-    const result = withSecrets(text, start.secrets);
+    const result = restoreSecrets(text, start.secrets);
     if ('reason' in result) return [result];
     const errors = await validate(result.text, start);
     return errors.map(({ reason, line }) => ({
@@ -131,7 +131,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     const start = await readNode(address);
     if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = editFileFor(setup.stateFolder, store.getState(), name);
-    const { homeDirectory } = userPlaces();
+    const { homeDirectory } = getHostEnvironment();
     const checkText = (text: string): Promise<ConfigurationErrors> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
   }

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
+import { makePrivateFolder, replaceFileAtomically } from '../../config/private-file.ts';
 import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
-import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
-import { shownPath, timePart } from '../../text/file-words.ts';
+import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
+import { formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
 import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 
 /** This matches the size limit for reading configurations. */
@@ -63,7 +63,7 @@ function withHeading(edit: Edit, { name, mistakes, notes }: Heading) {
 async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<number> {
   const { text, line } = withHeading(edit, heading);
   await makePrivateFolder(path.dirname(file));
-  await replaceFile(file, (handle) => handle.writeFile(text));
+  await replaceFileAtomically(file, (handle) => handle.writeFile(text));
   return line;
 }
 
@@ -72,7 +72,7 @@ export async function readEdit(file: string): Promise<Edit | { readonly problem:
   const content = await readTextFile(file, maxFileSizeMiB);
   if (content === null || 'problem' in content) return content && { problem: `${content.problem}. ${content.hint}` };
   // Header lines are recognised anywhere, because the user may have typed something above them.
-  const lines = withPlainLines(content.text).split('\n');
+  const lines = normalizeLineEndings(content.text).split('\n');
   const [, begun, base] = origin.exec(lines.filter((line) => line.startsWith(mark)).join('\n')) ?? [];
   return {
     text: lines.filter((line) => !line.startsWith(mark)).join('\n'),
@@ -83,7 +83,7 @@ export async function readEdit(file: string): Promise<Edit | { readonly problem:
 
 /** Renames the file with a timestamp to make way for a new one, and returns its path. File system errors are thrown. */
 async function setAside(file: string, now: number): Promise<string> {
-  const aside = file.replace(/\.yaml$/, `.${timePart(now)}.yaml`);
+  const aside = file.replace(/\.yaml$/, `.${formatFileTimestamp(now)}.yaml`);
   await rename(file, aside);
   return aside;
 }
@@ -129,7 +129,7 @@ async function firstTurn({ file, start, now, homeDirectory }: EditSession): Prom
       notes: ['This is your unfinished edit. Save an empty file to discard it.'],
     };
   }
-  const aside = shownPath(await setAside(file, now()), homeDirectory);
+  const aside = formatDisplayPath(await setAside(file, now()), homeDirectory);
   const notes = ['The configuration has changed since your last edit, which is kept in', `  ${aside}`];
   return { edit: fresh, mistakes: [], notes };
 }
@@ -170,7 +170,7 @@ async function stop(stopReason: EditEnd, { edit, mistakes }: Turn, session: Edit
     return { kind: 'ended', sentence: describe(1) };
   }
   const line = await writeEdit(file, edit, { name, mistakes, notes: [] });
-  return { kind: 'ended', sentence: describe(line), keptIn: shownPath(file, homeDirectory) };
+  return { kind: 'ended', sentence: describe(line), savedPath: formatDisplayPath(file, homeDirectory) };
 }
 
 /** Opens the editor once. */
@@ -180,7 +180,7 @@ async function takeTurn(turn: Turn, session: EditSession): Promise<Turn | EditRe
   const problem = await open(file, line);
   const saved = await readEdit(file);
   if (saved !== null && 'problem' in saved) {
-    const aside = shownPath(await setAside(file, now()), homeDirectory);
+    const aside = formatDisplayPath(await setAside(file, now()), homeDirectory);
     const reason = `what you saved is kept in ${aside}: ${saved.problem}`;
     return { ...turn, mistakes: [{ reason, line: null }] };
   }

@@ -1,9 +1,9 @@
-import { userPlaces } from '../../config/paths.ts';
-import { createFile, replaceFile } from '../../config/private-file.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
+import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
-import { describeFileError, shownPath, timePart } from '../../text/file-words.ts';
+import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
@@ -31,17 +31,17 @@ export function openCertificate(
     // This is imported lazily, because it is only needed once a year.
     replaceIn: async (text, made) =>
       (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, made),
-    writers: { createFile, replaceFile },
+    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
     describeFileError,
-    backupEnding: () => `.bak-${timePart(Date.now())}`,
+    backupSuffix: () => `.bak-${formatFileTimestamp(Date.now())}`,
   });
   beforeStop(renewal.close);
   return {
     getState: renewal.getState,
     subscribe: renewal.subscribe,
-    file: shownPath(talosconfig.path, userPlaces().homeDirectory),
+    file: formatDisplayPath(talosconfig.path, getHostEnvironment().homeDirectory),
     blocker: () => findRenewalBlocker(setup),
-    regainCommand() {
+    recoveryCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;
       const given = ['--talosconfig', talosconfig.path, '--context', context];
       return quoteForShell(['talos-tui', 'talosconfig', ...given, ...(folder ? ['--folder', folder] : [])]);

@@ -2,7 +2,7 @@ import type { Settings } from '../../config/settings.ts';
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import { checkContext, createContextList, type ResolvedContext } from '../../state/contexts/context-list.ts';
-import { createClient } from '../../talosctl/client.ts';
+import { createTalosClient } from '../../talosctl/client.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ContextsSource } from '../../ui/core/data-sources.ts';
@@ -28,7 +28,7 @@ async function probeContext(access: ContextAccess, signal: AbortSignal): Promise
   const runner = transport.open(settings.talosctlPath);
   try {
     const nodes = startNodes(settings).nodes.map(toCanonicalHost);
-    return await checkContext(createClient(runner), { endpoints: settings.endpoints, nodes }, signal);
+    return await checkContext(createTalosClient(runner), { endpoints: settings.endpoints, nodes }, signal);
   } finally {
     await runner.stop();
   }

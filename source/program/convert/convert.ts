@@ -4,13 +4,13 @@ import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { programFor } from '../../domain/preflight/planned-commands.ts';
 import { type ConvertTools, convertFolder } from '../../folder/convert/convert-folder.ts';
-import { olderTalosctl } from '../../folder/convert/other-users.ts';
-import { type ReadOptions, readSourceFolder } from '../../folder/convert/read-folder.ts';
-import { openFolder } from '../../folder/open-folder.ts';
-import { uncommitted, writeChanges } from '../../folder/write.ts';
+import { findOldTalosctlPins } from '../../folder/convert/other-users.ts';
+import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
+import { openConfigFolder } from '../../folder/open-folder.ts';
+import { findUncommittedFiles, writeConvertedFiles } from '../../folder/write.ts';
 import { matchedNode } from '../../state/drift/compare-nodes.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { runProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { folderOptions, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
@@ -23,7 +23,7 @@ const nobody = { problem: 'no machine was contacted' };
 /** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
 async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openFolder({ ...folderOptions(setup, false), trust });
+  const folder = openConfigFolder({ ...folderOptions(setup, false), trust });
   const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
   if (reading.kind !== 'none') {
     if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
@@ -33,7 +33,7 @@ async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ShownConversion, 'unread'>;
+type Machines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ShownConversion, 'unread'>;
 
 /** Reads how the nodes boot. Nodes that do not respond are omitted. */
 async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
@@ -75,7 +75,7 @@ function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omi
     ...Object.entries(own).map(([minor, file]) => ({ path: file, minor, version })),
   ];
   return {
-    run: runProgram,
+    run: runLocalProgram,
     signal,
     publicKeyOf: getCertificatePublicKey,
     talosctlFor(talos) {
@@ -141,12 +141,12 @@ export async function openConversion(
   });
   const conversion = await convertFolder(source, only, { ...tools, isQuick });
   const changes = changedIn(conversion).flatMap(({ change }) => change ?? []);
-  const others = changes.length > 0 && !isQuick ? await olderTalosctl(folder, '1.14') : [];
+  const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, '1.14') : [];
   return {
     shown: { ...conversion, folder, others, unread: users.unread },
-    uncommitted: () => uncommitted(changes, runProgram, signal),
+    uncommitted: () => findUncommittedFiles(changes, runLocalProgram, signal),
     async write(copied) {
-      const copies = await writeChanges(changes, copied);
+      const copies = await writeConvertedFiles(changes, copied);
       if ('store' in machines) await keepBefore(machines, setup, conversion);
       return copies;
     },

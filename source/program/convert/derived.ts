@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
-import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
+import { makePrivateFolder, replaceFileAtomically } from '../../config/private-file.ts';
 import { comparedTypes, type DerivedResource, derivedFrom } from '../../domain/convert/derived.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -131,7 +131,7 @@ export async function keepDerived(
     const { configuration, derived } = own;
     const record: DerivedRecord = { version: 2, at: Date.now(), boot, configuration, derived };
     await makePrivateFolder(path.dirname(file));
-    await replaceFile(file, (handle) => handle.writeFile(JSON.stringify(record)));
+    await replaceFileAtomically(file, (handle) => handle.writeFile(JSON.stringify(record)));
   }
   return failed;
 }

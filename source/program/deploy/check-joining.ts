@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { findJoinVersionBlocker } from '../../domain/upgrade-k8s/version-changes.ts';
 import type { DeployedRecord } from '../../state/deploy/record.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../../text/errors.ts';
 
 type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
@@ -12,7 +12,7 @@ type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
  * @throws AppError `configuration` if the machine would run a different minor version
  */
 function checkJoining({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
-  const read = readDocuments(configuration);
+  const read = parseConfigDocuments(configuration);
   const blocker = 'documents' in read ? findJoinVersionBlocker(read.documents, role, kubernetes) : read.reason;
   if (blocker === null) return;
   throw new AppError(

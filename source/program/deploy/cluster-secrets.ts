@@ -1,7 +1,7 @@
-import { userPlaces } from '../../config/paths.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
 import { readTextFile } from '../../config/read-file.ts';
 import { getContextCa } from '../../config/talosconfig.ts';
-import { findSecrets, findSecretsFrom } from '../../folder/find-secrets.ts';
+import { findSecrets, findSecretsUpwards } from '../../folder/find-secrets.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -19,7 +19,9 @@ export async function findClusterSecrets({
   practiceConfiguration,
 }: ClusterSetup): Promise<ClusterSecretsInfo | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
-  const secrets = await (folder === null ? findSecretsFrom(userPlaces().workingDirectory) : findSecrets(folder));
+  const secrets = await (folder === null
+    ? findSecretsUpwards(getHostEnvironment().workingDirectory)
+    : findSecrets(folder));
   if (secrets === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;

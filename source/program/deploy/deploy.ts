@@ -1,26 +1,26 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { userPlaces } from '../../config/paths.ts';
-import { machineImages, nodePatches, planFiles } from '../../folder/deploy-files.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
+import { listMachineImages, planDeployFiles, readNodePatches } from '../../folder/deploy-files.ts';
 import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
-import { findUsualFolder } from '../../folder/find-folder.ts';
-import { openFolder } from '../../folder/open-folder.ts';
+import { findDefaultFolder } from '../../folder/find-folder.ts';
+import { openConfigFolder } from '../../folder/open-folder.ts';
 import { openPreparedFolder, type PreparedFolder } from '../../folder/prepared-folder.ts';
-import { type RenderTools, withRendered } from '../../folder/render-machine.ts';
-import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
+import { type RenderTools, withRenderedConfig } from '../../folder/render-machine.ts';
+import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
 import { openAudit } from '../../state/audit.ts';
 import { createDeployment, type DeployTools } from '../../state/deploy/deployment.ts';
 import { createMembers, type Members } from '../../state/deploy/members.ts';
 import { type DeployRecord, openDeployRecords } from '../../state/deploy/record.ts';
 import { registerImages } from '../../state/deploy/register-images.ts';
 import { lockCluster } from '../../state/run/lock.ts';
-import { auditedRunner } from '../../talosctl/audited-runner.ts';
-import { runProgram } from '../../talosctl/child.ts';
-import { createClient } from '../../talosctl/client.ts';
-import type { Identity, Program } from '../../talosctl/commands.ts';
+import { createAuditedRunner } from '../../talosctl/audited-runner.ts';
+import { runLocalProgram } from '../../talosctl/child.ts';
+import { createTalosClient } from '../../talosctl/client.ts';
+import type { TalosctlExecutable, TalosctlIdentity } from '../../talosctl/commands.ts';
 import { createMaintenanceClient, readFingerprint } from '../../talosctl/maintenance.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
-import type { Runner } from '../../talosctl/runner.ts';
+import type { TalosctlRunner } from '../../talosctl/runner.ts';
 import { AppError } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import type { DeploySource } from '../../ui/core/screen.ts';
@@ -38,7 +38,7 @@ const factoryLimitMs = 15_000;
 /** Machines without a configuration are reached directly, because no other node can forward requests to them. */
 interface Reach {
   /** This is the local talosctl. Its connections go through the jump host if there is one. */
-  readonly program: Program;
+  readonly program: TalosctlExecutable;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
   close(): void;
 }
@@ -50,11 +50,11 @@ async function reachMachines({ program, practiceFingerprint, openLink, transport
   }
   if (openLink === null) return { program, fingerprint: readFingerprintHere, close() {} };
   const { sshTarget, close } = await openLink();
-  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
+  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
   return {
     program: { ...program, environment: { ...program.environment, ...proxy.environment } },
     fingerprint: (address, signal) =>
-      readFingerprint(address, signal, async () => dialThrough(sshTarget, withApiPort(address))),
+      readFingerprint(address, signal, async () => dialViaJumpHost(sshTarget, withApiPort(address))),
     close() {
       proxy.close();
       // If a cluster is already running, the link belongs to it and is closed with it.
@@ -79,15 +79,23 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
 async function resolveDeployFolder({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
-  const { workingDirectory } = userPlaces();
-  const usual = await findUsualFolder(workingDirectory);
+  const { workingDirectory } = getHostEnvironment();
+  const usual = await findDefaultFolder(workingDirectory);
   const isFolder = usual !== workingDirectory || existsSync(path.join(usual, 'secrets.yaml'));
   return isFolder ? usual : path.join(workingDirectory, 'talos');
 }
 
 /** Reads from configured machines, using the deployment's talosconfig or else the current one. */
-function memberSource(setup: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
-  let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null = null;
+function memberSource(
+  setup: ClusterSetup,
+  program: TalosctlExecutable,
+  note: Parameters<typeof createAuditedRunner>[1],
+) {
+  let opened: {
+    readonly identity: TalosctlIdentity;
+    readonly runner: TalosctlRunner;
+    readonly members: Members;
+  } | null = null;
   return {
     get(record: DeployRecord | null): Members | null {
       const { talosconfig, context } = setup.settings;
@@ -98,8 +106,8 @@ function memberSource(setup: ClusterSetup, program: Program, note: Parameters<ty
         opened?.identity.context === identity.context && opened.identity.talosconfig === identity.talosconfig;
       if (!opened || !isSame) {
         void opened?.runner.stop();
-        const runner = auditedRunner(createProcessRunner(program, identity), note);
-        opened = { identity, runner, members: createMembers(createClient(runner)) };
+        const runner = createAuditedRunner(createProcessRunner(program, identity), note);
+        opened = { identity, runner, members: createMembers(createTalosClient(runner)) };
       }
       return opened.members;
     },
@@ -123,14 +131,14 @@ async function preparedIn(
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isOwn = names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
   if (isOwn || isNewFolder(names)) return null;
-  const opened = openFolder({ ...folderOptions(setup, true), named: folder });
+  const opened = openConfigFolder({ ...folderOptions(setup, true), named: folder });
   return openPreparedFolder(opened, new AbortController().signal);
 }
 
 /** Returns the talosconfig's cluster if machines can be added to it. */
 async function joinable(
   { settings }: ClusterSetup,
-  program: Program,
+  program: TalosctlExecutable,
   folder: string,
 ): Promise<DiscoveredCluster | null> {
   const { talosconfig, context, certificateNotAfter } = settings;
@@ -138,7 +146,7 @@ async function joinable(
   if (!talosconfig || context === null || isExpired) return null;
   const runner = createProcessRunner(program, { talosconfig: talosconfig.path, context });
   try {
-    return await findCluster(createClient(runner), settings, folder);
+    return await findCluster(createTalosClient(runner), settings, folder);
   } finally {
     await runner.stop();
   }
@@ -171,7 +179,7 @@ export async function openDeployment(
   const audit = openAudit(stateFolder);
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
-  const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
+  const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runLocalProgram, signal });
   // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
   let running: DiscoveredCluster | null | undefined;
   const joining = joinable(setup, program, folder).catch(() => null);
@@ -186,19 +194,25 @@ export async function openDeployment(
   let joins: boolean | undefined;
   const tools: DeployTools = {
     now: Date.now,
-    maintenance: createMaintenanceClient(program, runProgram),
+    maintenance: createMaintenanceClient(program, runLocalProgram),
     members: () => members.get(deployment.store.getState().record),
     fingerprint: reach.fingerprint,
     planFiles: async (choices, machines) =>
       prepared
         ? []
-        : explainingFiles(folder, () => planFiles(folder, choices, machines, { factory, running: running ?? null })),
+        : explainingFiles(folder, () =>
+            planDeployFiles(folder, choices, machines, { factory, running: running ?? null }),
+          ),
     async prepare(choices, machines, files, signal) {
       joins = choices.cluster.joins;
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
         const download = downloader(process.env, factoryLimitMs);
-        await registerImages({ url: factoryUrl, download }, choices.cluster.talos, machineImages(choices, machines));
+        await registerImages(
+          { url: factoryUrl, download },
+          choices.cluster.talos,
+          listMachineImages(choices, machines),
+        );
       }
       const options = {
         setup,
@@ -216,7 +230,7 @@ export async function openDeployment(
       const checked = whenFitting(machine, joined, use);
       return prepared
         ? prepared.withConfiguration(machine, createTools(signal), checked)
-        : withRendered(folder, machine, createTools(signal), checked, joined?.configuration);
+        : withRenderedConfig(folder, machine, createTools(signal), checked, joined?.configuration);
     },
     note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
     save: records.save,
@@ -239,7 +253,7 @@ export async function openDeployment(
       return running;
     },
     prepared: prepared?.machines ?? [],
-    patches: nodePatches(folder),
+    patches: readNodePatches(folder),
     isPractice,
     releases: openReleases(setup).table,
     stop() {

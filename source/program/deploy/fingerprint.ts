@@ -1,5 +1,5 @@
-import { proxyFromEnvironment } from '../../kubernetes/proxy.ts';
-import { tunnelThrough } from '../../kubernetes/tunnel.ts';
+import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
+import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
 import { readFingerprint } from '../../talosctl/maintenance.ts';
 
 export const withApiPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
@@ -9,8 +9,8 @@ export async function readFingerprintHere(address: string, signal: AbortSignal):
   let dial: Parameters<typeof readFingerprint>[2];
   try {
     const server = new URL(`https://${withApiPort(address)}`);
-    const proxy = proxyFromEnvironment(server, process.env);
-    dial = proxy && (async () => tunnelThrough(proxy, server, (what) => new Error(what)));
+    const proxy = getProxyFromEnvironment(server, process.env);
+    dial = proxy && (async () => openProxyTunnel(proxy, server, (what) => new Error(what)));
   } catch {
     // talosctl will report the invalid address or proxy.
     return null;

@@ -1,18 +1,18 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
-import { createFile, replaceFile } from '../../config/private-file.ts';
+import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.ts';
 import { type BareMachine, dataOn, diskText, getDiskIdentifier } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
-import { nodePatches, writeFiles } from '../../folder/deploy-files.ts';
+import { readNodePatches, writePlannedFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
 import type { PreparedFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSetUp } from '../../folder/sops.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
-import { timePart } from '../../text/file-words.ts';
+import { formatFileTimestamp } from '../../text/file-words.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
@@ -23,8 +23,8 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
     endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
     nodes: machines.map(({ address }) => address),
   });
-  const writers = { createFile, replaceFile };
-  await writeTarget(target, text, { writers, backupEnding: `.bak-${timePart(Date.now())}` });
+  const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
+  await writeTarget(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
 }
 
 /** Control planes come first, because workers need one in order to join. */
@@ -65,7 +65,7 @@ async function makeSecrets({ folder, running, choices, tools }: PrepareOptions):
   if (existsSync(path.join(folder, 'secrets.yaml'))) return false;
   const { joins, contract } = choices.cluster;
   const text = await generateSecrets(contract, joins && running ? running.configuration : null, tools);
-  await createFile(path.join(folder, 'secrets.yaml'), (file) => file.writeFile(text));
+  await createFileAtomically(path.join(folder, 'secrets.yaml'), (file) => file.writeFile(text));
   await protectSecrets(folder, tools);
   return !joins;
 }
@@ -119,12 +119,12 @@ export async function prepareFolder(options: PrepareOptions): Promise<DeployReco
   const { folder, choices, files, tools } = options;
   const { joins, name } = choices.cluster;
   // Secrets are written before patches. After an interruption, patches alone would look like another cluster's.
-  await writeFiles(
+  await writePlannedFiles(
     folder,
     files.filter(({ file }) => file === '.gitignore'),
   );
   const hasNewSecrets = await makeSecrets(options);
-  await writeFiles(
+  await writePlannedFiles(
     folder,
     files.filter(({ file }) => file !== '.gitignore'),
   );
@@ -133,7 +133,7 @@ export async function prepareFolder(options: PrepareOptions): Promise<DeployReco
     hasNewSecrets,
     isPrepared: false,
     // The patches do not say which of these machines are control planes.
-    inFolder: nodePatches(folder).map((patch) => patch.name),
+    inFolder: readNodePatches(folder).map((patch) => patch.name),
   });
   if (!joins) await addContext(record, await renderTalosconfig(folder, tools));
   return record;

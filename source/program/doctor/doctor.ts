@@ -8,7 +8,7 @@ import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.
 import { endedRuns } from '../../state/run/find-run.ts';
 import { whenSettled } from '../../state/settled.ts';
 import { update } from '../../state/store.ts';
-import { runProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';
@@ -29,7 +29,7 @@ const directMs = 5000;
 export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openTimeline(engine, setup)): Doctor {
   const { program, transport, settings, stateFolder } = setup;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
-  const maintenance = createMaintenanceClient(program, runProgram);
+  const maintenance = createMaintenanceClient(program, runLocalProgram);
 
   /** This also reads the storage systems, using the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
@@ -42,8 +42,8 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
       throw error;
     }
     const systems = storage.read(kubeconfig.value, kubernetesMs);
-    const { listWarnings } = await import('../../kubernetes/list-warnings.ts');
-    return listWarnings(kubeconfig.value, dialled(transport, { signal, timeoutMs: kubernetesMs }), isSmall).finally(
+    const { listPodWarnings } = await import('../../kubernetes/list-warnings.ts');
+    return listPodWarnings(kubeconfig.value, dialled(transport, { signal, timeoutMs: kubernetesMs }), isSmall).finally(
       () => systems,
     );
   }
@@ -75,7 +75,7 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
     readWarnings,
     readChanges: () => readHistory(setup, cluster.getState()),
     readWayBack: readRollback,
-    readStops: timeline.readStops,
+    readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
     toFailure(error) {
       if (error instanceof AppError) return error.toFailure();

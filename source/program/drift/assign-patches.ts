@@ -1,5 +1,5 @@
 import { reassigned, toNodesByPatch } from '../../domain/drift/assignment.ts';
-import type { OpenFolder } from '../../folder/open-folder.ts';
+import type { ConfigFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -8,7 +8,7 @@ import type { DriftSource } from '../../ui/core/data-sources.ts';
 /** Lets the user confirm which nodes get which patch. It saves what was shown, even if the folder has changed since. */
 export function patchQuestion(
   reader: Pick<DriftReader, 'store' | 'read'>,
-  open: () => Promise<Pick<OpenFolder, 'assign'>>,
+  open: () => Promise<Pick<ConfigFolder, 'assign'>>,
 ): DriftSource['patches'] {
   const { store } = reader;
   return {

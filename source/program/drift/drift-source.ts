@@ -12,9 +12,9 @@ import {
 import { leftBehind } from '../../domain/drift/meaning.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
-import type { OpenFolder } from '../../folder/open-folder.ts';
-import { patchForFolder, patchText } from '../../folder/patches.ts';
-import type { WrittenIn } from '../../folder/written-values.ts';
+import type { ConfigFolder } from '../../folder/open-folder.ts';
+import { buildPatchForFolder, buildPatchForNode } from '../../folder/patches.ts';
+import type { FolderSourceLocator } from '../../folder/written-values.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -38,7 +38,7 @@ interface Line {
 
 const getLocationKey = ({ file, line }: FolderPlace): string => `${file}:${line}`;
 
-function linesBehind(machines: readonly Machine[], written: WrittenIn): readonly Line[] {
+function linesBehind(machines: readonly Machine[], written: FolderSourceLocator): readonly Line[] {
   const lines = new Map<string, Line>();
   for (const { address, comparison } of machines) {
     for (const difference of comparison.drift.differences) {
@@ -55,7 +55,7 @@ function linesBehind(machines: readonly Machine[], written: WrittenIn): readonly
 }
 
 /** Returns true if another machine gets its version from the same line but runs a different version. */
-function isShared(line: Line, folder: string, machines: readonly Machine[], written: WrittenIn): boolean {
+function isShared(line: Line, folder: string, machines: readonly Machine[], written: FolderSourceLocator): boolean {
   return machines.some(({ address, comparison: { file } }) => {
     if (line.machines.has(address)) return false;
     // A complete configuration does not apply to machines that use another file.
@@ -69,7 +69,7 @@ function isShared(line: Line, folder: string, machines: readonly Machine[], writ
 /** Returns the lines to change after an upgrade, or why there are none. A shared line waits for all its machines. */
 export async function findVersions(
   { folder, nodes }: DriftState,
-  written: WrittenIn | null,
+  written: FolderSourceLocator | null,
 ): Promise<VersionEdits | string> {
   if (folder.kind !== 'read' || written === null) return 'the folder does not show where its versions are';
   const machines = Object.entries(nodes).flatMap(([address, comparison]) =>
@@ -78,8 +78,8 @@ export async function findVersions(
   const lines = linesBehind(machines, written);
   const waiting = lines.filter((line) => isShared(line, folder.path, machines, written));
   const ready = lines.filter((line) => !waiting.includes(line));
-  const { findEdits } = await import('../../folder/version-edits.ts');
-  const result = await findEdits(folder.path, ready);
+  const { findVersionEdits } = await import('../../folder/version-edits.ts');
+  const result = await findVersionEdits(folder.path, ready);
   if (result.edits.length > 0) return result;
   const [first] = waiting;
   if (first) return `not all nodes run ${first.to} yet (${placeText(first.difference)}): upgrade them first`;
@@ -87,14 +87,14 @@ export async function findVersions(
 }
 
 /** Provides the actions of the page that compares the nodes with the folder. */
-export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>): DriftSource {
+export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolder>): DriftSource {
   const { store } = reader;
 
   async function forFolder(
     addresses: readonly string[],
     difference: Difference,
   ): Promise<FolderPatch | { readonly problem: string }> {
-    const patch = patchForFolder(difference);
+    const patch = buildPatchForFolder(difference);
     if ('problem' in patch) return patch;
     const { nodes } = store.getState();
     const [address = ''] = addresses;
@@ -111,9 +111,9 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
     const { edits } = store.getState();
     if (!edits) return { isWritten: false, message: 'nothing to write' };
     store.setState({ edits: null });
-    const { writeEdits } = await import('../../folder/version-edits.ts');
+    const { writeVersionEdits } = await import('../../folder/version-edits.ts');
     try {
-      const files = await writeEdits(edits);
+      const files = await writeVersionEdits(edits);
       void reader.read();
       return { isWritten: true, message: sanitizeLine(`written: ${files.join(', ')}`) };
     } catch (error) {
@@ -123,7 +123,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
 
   async function writeDown(): Promise<string> {
     try {
-      const file = await (await open()).writeDown();
+      const file = await (await open()).saveClusterSettings();
       if (file === null) return 'nothing to write: the folder has all values';
       void reader.read();
       return sanitizeLine(`written to ${file}`);
@@ -163,7 +163,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
         ? {
             problem: `it would change the Kubernetes version without checks: use ${talosTuiLine('upgrade-k8s')}`,
           }
-        : patchText(difference),
+        : buildPatchForNode(difference),
     forFolder,
     async place(address, difference) {
       const { folder: view, nodes } = store.getState();
@@ -179,7 +179,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
       return null;
     },
     writeVersions,
-    writeDown,
+    saveClusterSettings: writeDown,
     patches: patchQuestion(reader, open),
     trust,
   };

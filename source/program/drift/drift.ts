@@ -1,19 +1,19 @@
 import { X509Certificate } from 'node:crypto';
 import { createPatchAnswerStore } from '../../config/patch-answers.ts';
-import { userPlaces } from '../../config/paths.ts';
+import { getHostEnvironment } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { PatchAnswers } from '../../domain/drift/assignment.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
-import type { FolderOptions, OpenFolder } from '../../folder/open-folder.ts';
+import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, matchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { runProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import { type ClusterSetup, getSearchedPathsIfMissing } from '../find.ts';
@@ -24,7 +24,7 @@ export function folderOptions(
   { settings, practiceConfiguration, program }: ClusterSetup,
   isWanted: boolean,
 ): FolderOptions {
-  const places = userPlaces();
+  const places = getHostEnvironment();
   return {
     named: practiceConfiguration ?? settings.configDirectory,
     isPractice: practiceConfiguration !== null,
@@ -36,7 +36,7 @@ export function folderOptions(
     },
     ...(practiceConfiguration === null && { answers: createPatchAnswerStore(places, settings.configFile) }),
     talosctl: program,
-    run: runProgram,
+    run: runLocalProgram,
     isWanted,
     isInstalled: (file) => getSearchedPathsIfMissing(file, process.env.PATH) === null,
   };
@@ -106,9 +106,9 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
 
 /** Returns the patches whose nodes the user has yet to confirm, or null. None of the folder's programs is run. */
 export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
-  const { openFolder } = await import('../../folder/open-folder.ts');
+  const { openConfigFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openFolder({ ...folderOptions(setup, false), trust });
+  const folder = openConfigFolder({ ...folderOptions(setup, false), trust });
   const cluster = runningCluster(engine.store.getState(), engine);
   const reading = await folder.read(cluster, new AbortController().signal);
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
@@ -120,15 +120,15 @@ export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
 }
 
 /** Opens the user's folder on the first call, and returns the same one afterwards. */
-export type FolderOpener = () => Promise<OpenFolder>;
+export type FolderOpener = () => Promise<ConfigFolder>;
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
 export function folderOpener(setup: ClusterSetup, isWanted: boolean): FolderOpener {
-  let opened: Promise<OpenFolder> | null = null;
+  let opened: Promise<ConfigFolder> | null = null;
   // The module is imported lazily, because the first frame does not need it.
   return () => {
-    opened ??= import('../../folder/open-folder.ts').then(({ openFolder }) =>
-      openFolder(folderOptions(setup, isWanted)),
+    opened ??= import('../../folder/open-folder.ts').then(({ openConfigFolder }) =>
+      openConfigFolder(folderOptions(setup, isWanted)),
     );
     return opened;
   };

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../config/names.ts';
+import { findSimilarName } from '../../config/names.ts';
 import { isPlainArgument } from '../../domain/extensions/edit-schematic.ts';
 import { extensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
 import { createDraftStore, emptyDraft } from '../../state/extensions/draft.ts';
@@ -40,7 +40,7 @@ export function typedEdit(typed: SchematicEdit, known: readonly string[] | null)
   const name = known.find((one) => one === full) ?? known.find((one) => extensionName(one) === short);
   if (name !== undefined) return { ...typed, name };
   const names = known.map(extensionName);
-  const meant = didYouMean(short, names) ?? names.find((one) => one.includes(short));
+  const meant = findSimilarName(short, names) ?? names.find((one) => one.includes(short));
   return `unknown extension ${quoted}${meant ? `; did you mean ${meant}?` : ''}`;
 }
 

@@ -1,6 +1,6 @@
-import { stateFolder } from '../../config/paths.ts';
-import { type ResolveInput, resolveSettings } from '../../config/resolve.ts';
-import type { Flags, JumpSettings, Settings } from '../../config/settings.ts';
+import { getStateFolder } from '../../config/paths.ts';
+import { type ResolveSettingsInput, resolveSettings } from '../../config/resolve.ts';
+import type { JumpHostSettings, Settings, SettingsFlags } from '../../config/settings.ts';
 import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Transport } from '../way.ts';
@@ -11,7 +11,7 @@ export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
 // The jump host modules are imported lazily, because most clusters need no jump host.
 
 /** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
-async function connect(jumpHost: JumpSettings, handOver: TerminalHandover): Promise<SshLink> {
+async function connect(jumpHost: JumpHostSettings, handOver: TerminalHandover): Promise<SshLink> {
   const { prepareLink } = await import('./jump-way.ts');
   const link = prepareLink(jumpHost);
   const state = await handOver(() => link.open(true));
@@ -23,9 +23,9 @@ async function connect(jumpHost: JumpSettings, handOver: TerminalHandover): Prom
 
 /** @throws AppError if the file on the jump host is unreadable or empty */
 async function readTalosconfigThere({ sshTarget }: SshLink, file: string) {
-  const { readFileLine } = await import('../../jump/scripts.ts');
-  const { runThere } = await import('../../jump/session.ts');
-  const { exitCode, stdout, stderr } = await runThere(sshTarget, readFileLine(file));
+  const { buildReadFileCommand } = await import('../../jump/scripts.ts');
+  const { runRemoteCommand } = await import('../../jump/session.ts');
+  const { exitCode, stdout, stderr } = await runRemoteCommand(sshTarget, buildReadFileCommand(file));
   const end = stdout.indexOf('\n');
   if (exitCode === 0 && end > 0) return { path: stdout.slice(0, end), text: stdout.slice(end + 1) };
   throw new AppError(
@@ -38,10 +38,13 @@ async function readTalosconfigThere({ sshTarget }: SshLink, file: string) {
 /** Checks whether the jump host can run this talosctl. Returns null while the host is unreachable. */
 async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
   if (link.getState().kind !== 'up') return null;
-  const { findProgramLine } = await import('../../jump/scripts.ts');
-  const { runThere } = await import('../../jump/session.ts');
+  const { buildFindProgramCommand } = await import('../../jump/scripts.ts');
+  const { runRemoteCommand } = await import('../../jump/session.ts');
   // If the server refuses the session, a second login would not help.
-  const { stdout } = await runThere({ ...link.sshTarget, isOnlyShared: true }, findProgramLine(program));
+  const { stdout } = await runRemoteCommand(
+    { ...link.sshTarget, isOnlyShared: true },
+    buildFindProgramCommand(program),
+  );
   const response = stdout.trim();
   return response === 'found' || response === 'missing' ? response : 'no shell';
 }
@@ -50,7 +53,7 @@ export interface JumpSetup {
   readonly settings: Settings;
   /** This is null if there is no jump host. */
   readonly transport: Transport | null;
-  readonly settle: (flags: Flags) => Promise<Settings>;
+  readonly settle: (flags: SettingsFlags) => Promise<Settings>;
   /** Connects to the jump host, even before a cluster exists. This is null without one. @throws AppError */
   readonly openLink: (() => Promise<SshLink>) | null;
 }
@@ -60,16 +63,16 @@ export interface JumpSetup {
  * @throws AppError
  */
 export async function findByJump(
-  input: ResolveInput,
+  input: ResolveSettingsInput,
   handOver: TerminalHandover,
   isInstalled: (program: string) => boolean,
 ): Promise<JumpSetup> {
   let link: SshLink | null = null;
-  const readThere = async (jumpHost: JumpSettings) => {
+  const readThere = async (jumpHost: JumpHostSettings) => {
     link ??= await connect(jumpHost, handOver);
     return readTalosconfigThere(link, jumpHost.talosconfig ?? '');
   };
-  const settle = (flags: Flags) => resolveSettings({ ...input, flags, readThere });
+  const settle = (flags: SettingsFlags) => resolveSettings({ ...input, flags, readRemote: readThere });
   const configured = await settle(input.flags);
   const { jumpHost: wanted, talosconfig } = configured;
   const asWanted = withTalosctl(configured, input.flags);
@@ -83,21 +86,24 @@ export async function findByJump(
   const fallsBack =
     wanted.mayForward === true &&
     (there === 'no shell' || (there === 'missing' && isInstalled(configured.talosctlPath)));
-  const inMode = async (flags: Flags): Promise<Settings> =>
+  const inMode = async (flags: SettingsFlags): Promise<Settings> =>
     withTalosctl(await settle(fallsBack ? { ...flags, jumpMode: 'forward' } : flags), flags);
   const settings = fallsBack ? await inMode(input.flags) : asWanted;
   const jumpHost = settings.jumpHost ?? wanted;
-  const { talosconfigText } = await import('../../jump/session.ts');
+  const { readTalosconfigText } = await import('../../jump/session.ts');
   const { createJumpTransport } = await import('./jump-way.ts');
   const { firstUseNotes } = await import('./first-use.ts');
-  const { missingThere } = await import('../../jump/through-the-link.ts');
+  const { remoteTalosctlMissingFailure } = await import('../../jump/through-the-link.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
-  const send = (path: string): void => open.sendTalosconfig(talosconfigText(path));
+  const send = (path: string): void => open.sendTalosconfig(readTalosconfigText(path));
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
-  const notes = isSent || fallsBack ? await firstUseNotes(stateFolder(input), jumpHost, isUp) : [];
+  const notes = isSent || fallsBack ? await firstUseNotes(getStateFolder(input), jumpHost, isUp) : [];
   // This is a warning because not every command prints why its nodes could not be read.
-  const missing = there === 'missing' && !fallsBack ? [`${missingThere.message}: ${missingThere.hint}`] : [];
+  const missing =
+    there === 'missing' && !fallsBack
+      ? [`${remoteTalosctlMissingFailure.message}: ${remoteTalosctlMissingFailure.hint}`]
+      : [];
   return {
     settings: { ...settings, warnings: [...missing, ...notes, ...settings.warnings] },
     openLink: async () => open,
@@ -111,7 +117,7 @@ export async function findByJump(
 }
 
 /** In remote mode, `talosctlPath` must name the talosctl on the jump host. */
-function withTalosctl(settings: Settings, { talosctl }: Flags): Settings {
+function withTalosctl(settings: Settings, { talosctl }: SettingsFlags): Settings {
   const { jumpHost } = settings;
   if (jumpHost?.mode !== 'remote') return settings;
   return { ...settings, talosctlPath: talosctl ?? jumpHost.talosctlPath };

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
-import { createFile, isThere, makePrivateFolder } from '../../config/private-file.ts';
-import type { JumpSettings } from '../../config/settings.ts';
+import { createFileAtomically, makePrivateFolder, pathExists } from '../../config/private-file.ts';
+import type { JumpHostSettings } from '../../config/settings.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** These describe side effects that the user should know of. The screen has one line, so the fact comes first. */
@@ -18,7 +18,7 @@ const notes = {
  */
 export async function firstUseNotes(
   stateFolder: string,
-  { destination, port, mode }: JumpSettings,
+  { destination, port, mode }: JumpHostSettings,
   isConnected: boolean,
 ): Promise<readonly string[]> {
   const folder = path.join(stateFolder, 'jump-hosts');
@@ -28,8 +28,8 @@ export async function firstUseNotes(
     .slice(0, 16);
   const file = path.join(folder, `${host}-${mode}`);
   try {
-    if (await isThere(file)) return [];
-    if (isConnected) await makePrivateFolder(folder).then(() => createFile(file, async () => {}));
+    if (await pathExists(file)) return [];
+    if (isConnected) await makePrivateFolder(folder).then(() => createFileAtomically(file, async () => {}));
   } catch {
     // If the use cannot be recorded, the notice is shown again next time.
   }

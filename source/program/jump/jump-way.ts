@@ -3,19 +3,25 @@ import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { JumpSettings, Settings } from '../../config/settings.ts';
-import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
-import { type Carried, controlPathIn, findOverrides, makeControlFolder, type SshTarget } from '../../jump/jump-host.ts';
-import { createLink, type SshLink } from '../../jump/link.ts';
-import { createRunnerThere } from '../../jump/runner-there.ts';
-import { workerLine } from '../../jump/scripts.ts';
-import { startThere } from '../../jump/session.ts';
+import type { JumpHostSettings, Settings } from '../../config/settings.ts';
+import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
+import {
+  findOverrides,
+  getControlSocketPath,
+  type JumpStepRequest,
+  makeControlFolder,
+  type SshTarget,
+} from '../../jump/jump-host.ts';
+import { createSshLink, type SshLink } from '../../jump/link.ts';
+import { createRemoteRunner } from '../../jump/runner-there.ts';
+import { workerCommand } from '../../jump/scripts.ts';
+import { spawnRemoteCommand } from '../../jump/session.ts';
 import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
-import { bringingFiles, heldByLink } from '../../jump/through-the-link.ts';
-import { createWorkers, type Workers } from '../../jump/workers.ts';
-import { buildArguments } from '../../talosctl/commands.ts';
-import { guardFolder } from '../../talosctl/guard.ts';
-import { fileArgument } from '../../talosctl/private-file.ts';
+import { withFileTransfer, withReconnectRetry } from '../../jump/through-the-link.ts';
+import { createWorkerPool, type RemoteWorkerPool } from '../../jump/workers.ts';
+import { buildTalosctlArguments } from '../../talosctl/commands.ts';
+import { removeFolderOnExit } from '../../talosctl/guard.ts';
+import { privateFileArgument } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../way.ts';
 
@@ -36,12 +42,12 @@ function socketsFolder(): string {
 }
 
 /** Creates the connection to the jump host without opening it. */
-export function prepareLink({ destination, port, mode, mayForward }: JumpSettings): SshLink {
+export function prepareLink({ destination, port, mode, mayForward }: JumpHostSettings): SshLink {
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
-  guardFolder(folder);
-  const sshTarget = { host, controlPath: controlPathIn(folder), overrides: findOverrides(host) };
-  const link = createLink(sshTarget, mode === 'remote' && !mayForward);
+  removeFolderOnExit(folder);
+  const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findOverrides(host) };
+  const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
   process.on('exit', remove);
@@ -62,7 +68,7 @@ function carrier(): string {
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
-const carriedBy = (carried: Carried) => ({
+const carriedBy = (carried: JumpStepRequest) => ({
   file: process.execPath,
   arguments: [carrier(), JSON.stringify(carried)],
   environment: {},
@@ -79,35 +85,35 @@ function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boo
   const own = { ...getTalosIdentity(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
   const identity = liesThere ? own : { ...own, ...sent };
-  const shared = createWorkers(() => startThere(sshTarget, workerLine), sessionsKept);
-  const apart = createWorkers(() => startThere({ ...sshTarget, controlPath: 'none' }, workerLine), 0);
+  const shared = createWorkerPool(() => spawnRemoteCommand(sshTarget, workerCommand), sessionsKept);
+  const apart = createWorkerPool(() => spawnRemoteCommand({ ...sshTarget, controlPath: 'none' }, workerCommand), 0);
   return {
     file: 'ssh',
     identity,
     open(file) {
-      const over = (workers: Workers) =>
-        createRunnerThere(workers, ({ command, endpoint, nodes }) => [
+      const over = (workers: RemoteWorkerPool) =>
+        createRemoteRunner(workers, ({ command, endpoint, nodes }) => [
           file,
-          ...buildArguments(command, { endpoint, nodes }, identity),
+          ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
         ]);
-      return bringingFiles(heldByLink(over(shared), link, over(apart)), link);
+      return withFileTransfer(withReconnectRetry(over(shared), link, over(apart)), link);
     },
     step(program, command, target) {
       const step = nameOfStep();
       const known = liesThere ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
       const { hasInput = false } = getStepInputOption(command);
-      const words = command.map((word) => (word === fileArgument ? getStepInputPath(step) : word));
+      const words = command.map((word) => (word === privateFileArgument ? getStepInputPath(step) : word));
       return carriedBy({
         mode: 'remote',
         sshTarget,
         step,
         program,
-        arguments: buildArguments(words, target, known),
+        arguments: buildTalosctlArguments(words, target, known),
         talosconfig: liesThere ? null : own.talosconfig,
         hasInput,
       });
     },
-    dial: (to) => dialThrough(sshTarget, to),
+    dial: (to) => dialViaJumpHost(sshTarget, to),
     link: {
       ...link,
       close() {
@@ -132,7 +138,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
     ...getTalosIdentity(settings),
     jump: { mode: 'forward', ssh: buildSshArguments(sshTarget) },
   } as const;
-  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
+  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
   return {
     file: settings.talosctlPath,
     identity,
@@ -142,17 +148,17 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
         leadingArguments: [],
         environment: { ...getTalosctlEnvironment(settings), ...proxy.environment },
       };
-      return heldByLink(createProcessRunner(program, identity), link, null);
+      return withReconnectRetry(createProcessRunner(program, identity), link, null);
     },
     step: (program, command, target) =>
       carriedBy({
         mode: 'forward',
         sshTarget,
         program,
-        arguments: buildArguments(command, target, identity),
+        arguments: buildTalosctlArguments(command, target, identity),
         ...getStepInputOption(command),
       }),
-    dial: (to) => dialThrough(sshTarget, to),
+    dial: (to) => dialViaJumpHost(sshTarget, to),
     link: {
       ...link,
       close() {
@@ -166,7 +172,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
 /** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
 export async function createJumpTransport(
   settings: Settings,
-  { mode, talosconfig }: JumpSettings,
+  { mode, talosconfig }: JumpHostSettings,
   link: SshLink,
 ): Promise<Transport> {
   return mode === 'remote'

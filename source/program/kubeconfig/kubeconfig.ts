@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { listedKubeconfigs } from '../../config/kubectl-context.ts';
-import { expandPath, type Places, userPlaces } from '../../config/paths.ts';
-import { createFile, replaceFile } from '../../config/private-file.ts';
+import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
+import { expandPath, getHostEnvironment, type HostEnvironment } from '../../config/paths.ts';
+import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
-import { describeFileError, fileNamePart, shownPath } from '../../text/file-words.ts';
+import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-words.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -15,9 +15,9 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
     cluster: store,
     survey,
     // This is imported lazily, because TLS is not needed earlier.
-    openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).openOffer(text),
-    writers: { createFile, replaceFile },
-    listed: listedKubeconfigs(userPlaces()),
+    openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).parseClusterKubeconfig(text),
+    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
+    listed: listKubeconfigPaths(getHostEnvironment()),
     describeFileError,
     now: Date.now,
   });
@@ -26,14 +26,14 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
 }
 
 /** kubectl writes new entries to its first existing file, or else the last (client-go, `GetDefaultFilename`). */
-export function userKubeconfig(places: Places): string {
-  const all = listedKubeconfigs(places);
+export function userKubeconfig(places: HostEnvironment): string {
+  const all = listKubeconfigPaths(places);
   return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';
 }
 
 export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
   const files = kubeconfigFiles(engine);
-  const places = userPlaces();
+  const places = getHostEnvironment();
   const { workingDirectory, homeDirectory } = places;
   const toRequest = ({ typed, ...wishes }: KubeconfigWanted) => ({
     ...wishes,
@@ -44,13 +44,13 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
     subscribe: files.subscribe,
     paths() {
       const { clusterName, context } = engine.store.getState();
-      const name = fileNamePart(lastValue(clusterName) ?? context);
+      const name = toFileNamePart(lastValue(clusterName) ?? context);
       // A practice cluster's kubeconfig is useless once the cluster has ended.
       const isPractice = faults !== null;
       const merge = isPractice ? path.join(stateFolder, 'kube', 'config') : userKubeconfig(places);
       const folder = isPractice ? stateFolder : workingDirectory;
       const own = path.join(folder, `kubeconfig-${name}`);
-      return { merge: shownPath(merge, homeDirectory), own: shownPath(own, homeDirectory) };
+      return { merge: formatDisplayPath(merge, homeDirectory), own: formatDisplayPath(own, homeDirectory) };
     },
     open: (wanted) => void files.open().then(() => files.look(toRequest(wanted))),
     look: (wanted) => void files.look(toRequest(wanted)),

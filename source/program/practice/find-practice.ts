@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { practiceKeys } from '../../config/load.ts';
-import { expandPath, type Places } from '../../config/paths.ts';
+import { loadPracticeKeyBindings } from '../../config/load.ts';
+import { expandPath, type HostEnvironment } from '../../config/paths.ts';
 import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
 import { simulateImageFactory } from '../../simulator/factory.ts';
@@ -17,7 +17,7 @@ import { recordPracticeNight } from './practice-night.ts';
 /** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
 const practiceSteadyTime = 5;
 
-function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo {
+function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: HostEnvironment): Demo {
   if (typeof demo === 'string') return demo;
   return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
 }
@@ -25,7 +25,7 @@ function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo
 /** @throws AppError for flags that do not suit this cluster */
 async function settle(
   wanted: ProgramOptions,
-  places: Places,
+  places: HostEnvironment,
   world: PracticeWorld,
   context: string,
 ): Promise<Settings> {
@@ -41,7 +41,7 @@ async function settle(
   const marks = context === world.first ? undefined : neighbourMarks[context];
   return {
     ...settings,
-    ...(await practiceKeys(places, wanted.flags.config)),
+    ...(await loadPracticeKeyBindings(places, wanted.flags.config)),
     upgrade: { ...settings.upgrade, steadyTime: practiceSteadyTime },
     readOnly: settings.readOnly || marks?.readOnly === true,
     production: marks?.production === true,
@@ -54,7 +54,7 @@ const createPracticeTransport: typeof createLocalTransport = (settings, program)
   Object.assign(createLocalTransport(settings, program), { isPractice: true as const });
 
 /** Creates a practice cluster, which exists until `remove` is called. @throws AppError for invalid options */
-export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<ClusterSetup> {
+export async function findPractice(wanted: ProgramOptions, demo: Demo, places: HostEnvironment): Promise<ClusterSetup> {
   if (demo === 'bare' && wanted.flags.folder) {
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);

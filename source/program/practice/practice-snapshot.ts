@@ -1,6 +1,12 @@
 import * as z from 'zod';
-import { parseJson } from '../../config/json.ts';
-import { addressPattern, addressRule, contextPattern, contextRule, showValue } from '../../config/names.ts';
+import { parseJsonWithComments } from '../../config/json.ts';
+import {
+  addressPattern,
+  addressRuleText,
+  contextNamePattern,
+  contextNameRuleText,
+  formatValueForMessage,
+} from '../../config/names.ts';
 import { readConfigurationFile } from '../../config/read-file.ts';
 import { limitLines } from '../../domain/words.ts';
 import type { OwnCluster, OwnNode } from '../../simulator/practice.ts';
@@ -33,7 +39,7 @@ const bytes = z.int('a number of bytes').positive('a number of bytes');
 /** A practice cluster uses only these fields of a node. The snapshot may contain others. */
 const node = z.object(
   {
-    address: matching(addressPattern, addressRule),
+    address: matching(addressPattern, addressRuleText),
     hostname: hostname.nullable(),
     role,
     talosVersion: version,
@@ -58,8 +64,8 @@ const snapshot = z.object(
     schema: z.literal(1, '1'),
     cluster: z.object(
       {
-        name: matching(contextPattern, contextRule).nullable(),
-        context: matching(contextPattern, contextRule),
+        name: matching(contextNamePattern, contextNameRuleText).nullable(),
+        context: matching(contextNamePattern, contextNameRuleText),
       },
       'an object',
     ),
@@ -83,7 +89,7 @@ function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
 function describeSchemaIssues(issues: readonly z.core.$ZodIssue[], value: unknown): readonly string[] {
   const lines = issues.map(({ path, message }) => {
     const found = valueAt(value, path);
-    return `${formatJsonPath(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
+    return `${formatJsonPath(path)}: ${found === undefined ? 'missing' : `found ${formatValueForMessage(found)}`}, must be ${message}`;
   });
   return limitLines(lines, maxErrorsListed);
 }
@@ -93,7 +99,7 @@ function contradictions(nodes: readonly OwnNode[]): readonly string[] {
   const twice = (values: readonly (string | null)[], what: string): readonly string[] => {
     const known = values.filter((value) => value !== null);
     const again = known.filter((value, index) => known.indexOf(value) !== index);
-    return [...new Set(again)].map((value) => `two nodes have the ${what} ${showValue(value)}`);
+    return [...new Set(again)].map((value) => `two nodes have the ${what} ${formatValueForMessage(value)}`);
   };
   const names = nodes.flatMap(({ address, hostname }) => (hostname === address ? [address] : [address, hostname]));
   return [
@@ -112,7 +118,7 @@ function refused(file: string, errors: readonly string[]): AppError {
 }
 
 function parsed(file: string, text: string): unknown {
-  const found = parseJson(text);
+  const found = parseJsonWithComments(text);
   if ('value' in found) return found.value;
   const { line, column, what } = found.problem;
   throw refused(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);

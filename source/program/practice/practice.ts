@@ -1,7 +1,7 @@
 import { getCompileCacheDir } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { didYouMean } from '../../config/names.ts';
+import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/words.ts';
 import { withNight } from '../../simulator/clusters.ts';
 import type { KubernetesApi } from '../../simulator/kubernetes-api.ts';
@@ -23,9 +23,9 @@ import {
   upgradedScenario,
 } from '../../simulator/practice.ts';
 import { withHashedSchematics } from '../../simulator/schematics.ts';
-import type { Program } from '../../talosctl/commands.ts';
-import { guardFolder } from '../../talosctl/guard.ts';
-import { openServingProgram } from '../../talosctl/serving-program.ts';
+import type { TalosctlExecutable } from '../../talosctl/commands.ts';
+import { removeFolderOnExit } from '../../talosctl/guard.ts';
+import { openProgramServer } from '../../talosctl/serving-program.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Faults } from '../../ui/core/screen.ts';
 import type { Demo } from '../program-options.ts';
@@ -58,7 +58,7 @@ interface OpenPractice {
   readonly stateFolder: string;
   /** This folder holds the machine configurations of the nodes. */
   readonly configuration: string;
-  readonly program: Program;
+  readonly program: TalosctlExecutable;
   /** Starts the simulated Kubernetes API. Later calls wait for the same start. */
   readonly openApi: () => Promise<void>;
 }
@@ -74,15 +74,15 @@ function openScenario(scenario: Scenario, faults: readonly Fault[], others: read
     faults: [...scenario.faults, ...faults],
     neighbours: others,
   });
-  guardFolder(practice.directory);
+  removeFolderOnExit(practice.directory);
   let api: Promise<KubernetesApi | null> | null = null;
   let isRemoved = false;
-  const program: Program = {
+  const program: TalosctlExecutable = {
     file: process.execPath,
     leadingArguments: [standIn()],
     environment: { ...practice.environment, ...compileCache() },
   };
-  const { start, stop } = openServingProgram(program);
+  const { start, stop } = openProgramServer(program);
   const remove = (): void => {
     isRemoved = true;
     void api?.then((started) => started?.stop());
@@ -116,7 +116,7 @@ export interface PracticeWorld {
 function parseFaultArgument(text: string): Fault {
   const [name = ''] = text.split(':');
   if (faultNames.some((one) => one === name)) return parseFault(text);
-  const meant = didYouMean(name, faultNames);
+  const meant = findSimilarName(name, faultNames);
   const some = `${joinFirst(faultNames, 3)}; run: talos-tui docs practice`;
   const hint = meant === null ? `known faults: ${some}` : `did you mean ${meant}?`;
   throw new AppError('configuration', `unknown fault ${JSON.stringify(name)}`, hint);

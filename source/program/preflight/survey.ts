@@ -48,7 +48,10 @@ export function openSurvey(options: OpenSurveyOptions): {
     },
     // This is imported lazily, because TLS and HTTP are needed only for a plan.
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(transport, limits)),
+      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
+        kubeconfig,
+        dialled(transport, limits),
+      ),
     readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),
     readApiServers: (signal) => planes.readServers(signal),
   });

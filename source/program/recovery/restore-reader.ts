@@ -19,7 +19,7 @@ import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
-import { fileNamePart } from '../../text/file-words.ts';
+import { toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -139,7 +139,7 @@ export function openRestoreReader(
   return {
     answers: openAnswers(
       setup.stateFolder,
-      fileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
+      toFileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
       `${snapshot.encrypted ?? snapshot.file} ${snapshot.revision}`,
     ),
     async look() {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { expandPath, userPlaces } from '../../config/paths.ts';
+import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { listClusterBackups, supersededSaves } from '../../domain/recovery/snapshots.ts';
@@ -23,7 +23,7 @@ import {
 } from '../../state/recovery/backup.ts';
 import { chooseSnapshot } from '../../state/recovery/choose-snapshot.ts';
 import { checkRestorable, type NotTaken } from '../../state/snapshot-file.ts';
-import { explainError, fileNamePart } from '../../text/file-words.ts';
+import { explainError, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -77,9 +77,9 @@ export function clusterIn(store: Engine['store']): SnapshotOwner {
   const { clusterName, context, clusterKey } = store.getState();
   const ofContext = withoutRole(context);
   return {
-    name: fileNamePart(lastValue(clusterName) ?? ofContext),
+    name: toFileNamePart(lastValue(clusterName) ?? ofContext),
     key: clusterKey,
-    aliases: [context, ofContext].map(fileNamePart),
+    aliases: [context, ofContext].map(toFileNamePart),
   };
 }
 
@@ -123,7 +123,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
       if (wanted === '') return { problem: 'type a path', isRefused: true };
-      const { workingDirectory, homeDirectory } = userPlaces();
+      const { workingDirectory, homeDirectory } = getHostEnvironment();
       const target = resolveBackupTarget(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
       if ('problem' in target) return target;
       const { signal } = ending;
@@ -198,7 +198,7 @@ export interface NamedSnapshot {
 }
 
 const fullPath = (typed: string): string => {
-  const { workingDirectory, homeDirectory } = userPlaces();
+  const { workingDirectory, homeDirectory } = getHostEnvironment();
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 

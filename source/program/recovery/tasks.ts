@@ -35,7 +35,7 @@ async function doBackup(wanted: BackupWanted, { engine, setup, guide }: TaskTool
 /** A view limited to some nodes would hide control planes, so a second engine then reads the whole cluster. */
 function wholeEngine({ engine, setup }: TaskTools): Engine {
   if (setup.settings.nodesFrom !== 'configuration') return engine;
-  const own = startEngine({ ...withAllNodes(setup), keepUp: true });
+  const own = startEngine({ ...withAllNodes(setup), keepUpdated: true });
   engine.beforeStop(own.stop);
   return own;
 }

@@ -1,7 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
-import { proxyFromEnvironment } from '../../kubernetes/proxy.ts';
-import { tunnelThrough } from '../../kubernetes/tunnel.ts';
+import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
+import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
 import type { Download } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
@@ -16,11 +16,11 @@ function agentFor(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal)
   if (url.protocol === 'http:') return new http.Agent();
   // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
   const agent = new https.Agent({ rejectUnauthorized: true });
-  const proxy = proxyFromEnvironment(url, environment);
+  const proxy = getProxyFromEnvironment(url, environment);
   if (proxy === null) return agent;
   const connect = agent.createConnection.bind(agent);
   agent.createConnection = (options, callback) => {
-    const socket = tunnelThrough(proxy, url, (what) => new Unusable(`the proxy at ${proxy.host} ${what}`));
+    const socket = openProxyTunnel(proxy, url, (what) => new Unusable(`the proxy at ${proxy.host} ${what}`));
     signal.addEventListener('abort', () => socket.destroy());
     return connect({ ...options, socket } as typeof options, callback);
   };

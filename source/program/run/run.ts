@@ -11,7 +11,7 @@ import { planInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
 import type { HandlerOptions } from '../../state/run/hands.ts';
 import { createRunner, type RunDriver } from '../../state/run/runner.ts';
-import type { Program } from '../../talosctl/commands.ts';
+import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
 import { openConfigurations } from '../apply/configurations.ts';
@@ -30,7 +30,7 @@ export interface OpenRunOptions {
   /** This folder is private to the program. A practice cluster has its own. */
   readonly stateFolder: string;
   /** This is the talosctl on this machine. */
-  readonly program: Program;
+  readonly program: TalosctlExecutable;
   /** New configurations are read from this folder. */
   readonly folder: FolderOpener;
   readonly findAgainst: Parameters<typeof openConfigurations>[2]['findAgainst'];
@@ -60,7 +60,7 @@ function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
 const storageThrough =
   (transport: Transport): HandlerOptions['readStorage'] =>
   async (kubeconfig, limits) =>
-    (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(transport, limits));
+    (await import('../../kubernetes/read-kubernetes.ts')).readStorageSystems(kubeconfig, dialled(transport, limits));
 
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
 function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
@@ -84,7 +84,11 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
 const detachingThrough =
   (transport: Transport): HandlerOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
-    (await import('../../kubernetes/attached-volumes.ts')).listDetaching(kubeconfig, name, dialled(transport, limits));
+    (await import('../../kubernetes/attached-volumes.ts')).listDetachingVolumes(
+      kubeconfig,
+      name,
+      dialled(transport, limits),
+    );
 
 const workloadsThrough =
   (transport: Transport): HandlerOptions['listWorkloads'] =>

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { expandPath, userPlaces } from '../../config/paths.ts';
+import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { nodeName } from '../../domain/node.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
 import {
@@ -8,8 +8,8 @@ import {
   encryptsBundles,
   type SupportFiles,
 } from '../../state/support/support-bundle.ts';
-import { supportCommand } from '../../talosctl/run-client.ts';
-import { shownPath } from '../../text/file-words.ts';
+import { buildSupportCommand } from '../../talosctl/run-client.ts';
+import { formatDisplayPath } from '../../text/file-words.ts';
 import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -22,7 +22,7 @@ export function supportFiles({ client, feed, survey, beforeStop }: Engine): Supp
 }
 
 export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportSource {
-  const { workingDirectory, homeDirectory } = userPlaces();
+  const { workingDirectory, homeDirectory } = getHostEnvironment();
   const files = supportFiles(engine);
 
   function canEncrypt(): boolean | null {
@@ -42,7 +42,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
       const file = path.join(place, bundleName(name, at, encrypts && canEncrypt() === true));
       const command = {
         program: settings.talosctlPath,
-        command: supportCommand(file, isPlain),
+        command: buildSupportCommand(file, isPlain),
         endpoint: endpoint ?? endpoints[0] ?? address,
         node: address,
       };
@@ -53,7 +53,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
   return {
     getState: files.getState,
     subscribe: files.subscribe,
-    folder: () => shownPath(path.join(stateFolder, 'support'), homeDirectory),
+    folder: () => formatDisplayPath(path.join(stateFolder, 'support'), homeDirectory),
     canEncrypt,
     plan,
     open: () => void files.open(),

@@ -34,9 +34,9 @@ async function inCluster(
   try {
     const kubeconfig = await kubeconfigNow(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
-    const { readApisInUse } = await import('../../kubernetes/removed-apis.ts');
+    const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
     const limits = dialled(transport, { signal, timeoutMs: kubernetesMs });
-    const { requested, lost } = await readApisInUse(kubeconfig.value, minors, lostResources(...minors), limits);
+    const { requested, lost } = await readRemovedApiUsage(kubeconfig.value, minors, lostResources(...minors), limits);
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${listed(requested)}`;
     return [
       ...(requested.length === 0

@@ -2,7 +2,7 @@ import { minuteMs } from '../../domain/duration.ts';
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { counted } from '../../domain/words.ts';
-import { type ManifestChanges, readManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
+import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
 
 type Command = readonly string[];
 
@@ -67,7 +67,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   await guide.doing('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
   if (printed === null) return false;
-  const changes = readManifestChanges(printed);
+  const changes = parseManifestChanges(printed);
   await guide.say([
     // Talos generates the kube-proxy manifest from the configuration, which a dry run leaves unchanged.
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
@@ -90,7 +90,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   if (isPruning) {
     const again = await preview();
     if (again === null) return false;
-    const now = deletable(readManifestChanges(again));
+    const now = deletable(parseManifestChanges(again));
     if (now.length === 0 || now.some((one) => !objects.includes(one))) {
       await guide.say(['The list of objects to delete has changed, so nothing was updated.']);
       return updateManifests(update);
@@ -98,6 +98,6 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   }
   const done = await run(chosen, 30 * minuteMs);
   if (done === null) return false;
-  await guide.say(resultLines(readManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
+  await guide.say(resultLines(parseManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
   return true;
 }

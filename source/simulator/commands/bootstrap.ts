@@ -9,7 +9,7 @@ import type { NodeState, World } from '../world-state.ts';
 interface Snapshot {
   readonly data: EtcdData;
   /** This is true if the node will accept the snapshot. */
-  readonly isSound: boolean;
+  readonly isValid: boolean;
 }
 
 function opened({ files, line }: Call, path: string): Snapshot | { readonly error: string } {
@@ -17,7 +17,7 @@ function opened({ files, line }: Call, path: string): Snapshot | { readonly erro
   const file = files.has(path) ? read(path) : null;
   if (file === null) return { error: `stat ${path}: no such file or directory` };
   const data = readSnapshot(file);
-  return 'error' in data ? data : { data, isSound: line.skipsHashCheck || isSound(file) };
+  return 'error' in data ? data : { data, isValid: line.skipsHashCheck || isSound(file) };
 }
 
 /**
@@ -56,7 +56,7 @@ function order(call: Call, state: NodeState | { readonly error: string }, snapsh
 const failsAfter = 2000;
 
 /** The node has accepted the request. talosctl does not wait for the outcome. */
-function restore(call: Call, state: NodeState, { data, isSound: isGood }: Snapshot): void {
+function restore(call: Call, state: NodeState, { data, isValid: isGood }: Snapshot): void {
   const { faults, nodes, scenario } = call.world;
   const { address: node } = state.node;
   const { now: at } = call.look();

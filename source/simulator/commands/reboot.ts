@@ -50,7 +50,7 @@ async function rebootNow(call: Call, target: string, state: NodeState): Promise<
   if (!isWaiting) return 'not waited for';
   // With this fault, the node never finishes shutting down.
   const lines = downLines(call.world.scenario, { upgrades: false, powerCycle });
-  await awaitDown(call, target, { at, takes, lines, ending: 'hangs', backEvery: null });
+  await awaitDown(call, target, { at, takes, lines, ending: 'hangs', returnPollIntervalMs: null });
   return 'ended';
 }
 
@@ -104,5 +104,5 @@ export async function shutdown(heard: Call): Promise<number> {
   if (line.wait === false) return 0;
   const lines = taskLines('shutdown', shutdownTasks({ drains }));
   const ending = hangs ? 'hangs' : 'down';
-  return (await awaitDown(call, target, { at, takes: off, lines, ending, backEvery: null })) ? 0 : 1;
+  return (await awaitDown(call, target, { at, takes: off, lines, ending, returnPollIntervalMs: null })) ? 0 : 1;
 }

@@ -28,7 +28,7 @@ export async function reset(heard: Call): Promise<number> {
   const refusal = findResetRejection(line.power, state);
   if (refusal !== null) return failed(`rpc error: code = Unknown desc = ${refusal}`);
   const plan = planReset(world, state, line.power);
-  const { at, takes, backEvery } = recordReset(call, state, plan);
+  const { at, takes, returnPollIntervalMs: backEvery } = recordReset(call, state, plan);
   if (line.wait === false) return 0;
   const tasks = resetTasks(plan.course);
   const { failure } = plan;
@@ -36,5 +36,5 @@ export async function reset(heard: Call): Promise<number> {
   const ending = failure ? failureLines('reset', tasks, failure.task, failure.reason) : 'down';
   // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
   const lines = taskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
-  return (await awaitDown(call, target, { at, takes, lines, ending, backEvery })) ? 0 : 1;
+  return (await awaitDown(call, target, { at, takes, lines, ending, returnPollIntervalMs: backEvery })) ? 0 : 1;
 }

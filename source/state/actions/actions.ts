@@ -93,7 +93,7 @@ export function createActions(options: ActionOptions): Actions {
     // If any step was started, the live view is refreshed afterwards, including the member lists.
     const wasTouched = next.progress.some(({ startedAt }) => startedAt !== null);
     if (next.isOver && state?.isOver === false && wasTouched) void feed.readNow(ended.signal);
-    effects?.sweep(next.ticket);
+    effects?.abortStale(next.ticket);
     set(next);
     for (const effect of wanted) effects?.begin(effect, next.plan);
   }
@@ -105,7 +105,7 @@ export function createActions(options: ActionOptions): Actions {
   function beginWith(planned: ActionPlan): void {
     const own = createActionEffects({
       options,
-      planAnew: () => plan(planned.request),
+      replan: () => plan(planned.request),
       answer: (event) => {
         if (own === effects) dispatch(event);
       },

@@ -14,7 +14,7 @@ import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions
 import { toCanonicalHost } from '../../domain/address.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import type { Via } from '../../talosctl/reading.ts';
+import type { RequestOptions } from '../../talosctl/reading.ts';
 import { aimCommand } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, readLive } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
@@ -35,7 +35,7 @@ export interface StepCheck {
   /** The step as it was planned earlier. */
   readonly step: ActionStep;
   /** Plans the request again from the current data. */
-  readonly planAnew: () => ActionPlan;
+  readonly replan: () => ActionPlan;
   readonly notify: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -104,7 +104,7 @@ async function findLiveMemberBlockers(
   const until = { signal, timeoutMs: limits.call };
   const answers = await Promise.all(
     hosts.map(async (host) => {
-      const read = (nodes: readonly string[], via: Via) => client.readFact('etcdStatus', nodes, via);
+      const read = (nodes: readonly string[], via: RequestOptions) => client.readFact('etcdStatus', nodes, via);
       const { values } = await feed.readFromNodes([host], read, until);
       return values.get(host)?.memberId === memberId ? [host] : [];
     }),
@@ -160,7 +160,7 @@ async function runLiveChecks(options: ActionOptions, { request, step, signal, no
 
 /** Plans the step again, using only values that were read after this call started. */
 export async function checkStep(options: ActionOptions, check: StepCheck): Promise<CheckedStep> {
-  const { request, step, planAnew, signal } = check;
+  const { request, step, replan: planAnew, signal } = check;
   const result = await runLiveChecks(options, check);
   const planned = planAnew().steps.find(({ key }) => key === step.key);
   if (!planned) {

@@ -42,13 +42,13 @@ async function runStep(
 export interface ActionEffects {
   readonly begin: (effect: ActionEffect, plan: ActionPlan) => void;
   /** Aborts a check whose result is no longer needed. `ticket` identifies the check that is still needed. */
-  readonly sweep: (ticket: number) => void;
+  readonly abortStale: (ticket: number) => void;
 }
 
 export interface ActionEffectsOptions {
   readonly options: ActionOptions;
   /** Plans the request again from the current data. */
-  readonly planAnew: () => ActionPlan;
+  readonly replan: () => ActionPlan;
   /** Receives the result of an effect. */
   readonly answer: (event: ActionEvent) => void;
   /** This signal aborts all effects. */
@@ -66,7 +66,7 @@ const ofTheDead: readonly ActionRequest['kind'][] = ['remove member', 'delete no
 const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function createActionEffects(given: ActionEffectsOptions): ActionEffects {
-  const { options, planAnew, answer, signal: ended } = given;
+  const { options, replan: planAnew, answer, signal: ended } = given;
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
   /** The state of the current step's target at the time of the check. */
   let before: StepObservation | null = null;
@@ -83,7 +83,13 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
     try {
-      const result = await checkStep(options, { request, step, planAnew, notify: createReporter(ticket), signal });
+      const result = await checkStep(options, {
+        request,
+        step,
+        replan: planAnew,
+        notify: createReporter(ticket),
+        signal,
+      });
       if (signal.aborted) return;
       before = result.before;
       answer({ type: 'checked', ticket, step: result.step });
@@ -99,7 +105,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     { request }: ActionPlan,
   ): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
-    const again = { request, step, planAnew, notify: createReporter(ticket), signal: ended };
+    const again = { request, step, replan: planAnew, notify: createReporter(ticket), signal: ended };
     return (await checkStep(options, again)).step.blocked;
   }
 
@@ -127,7 +133,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   async function watch(effect: EffectOfType<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
     const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
-    const fault = (error: unknown) => ({ isSo: false, words: getErrorMessage(error) });
+    const fault = (error: unknown) => ({ isGoalReached: false, words: getErrorMessage(error) });
     answer({ type: 'watched', ticket, ...(await watchStep(options, watching).catch(fault)) });
   }
 
@@ -142,7 +148,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
           return void watch(effect, plan);
       }
     },
-    sweep(ticket) {
+    abortStale(ticket) {
       if (checking !== null && checking.ticket !== ticket) checking.abort();
     },
   };

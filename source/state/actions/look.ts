@@ -117,23 +117,30 @@ function createHeld(): (observation: StepObservation) => number {
 export async function watchStep(
   options: ActionOptions,
   { request, effect, before, notify, signal }: StepWatch,
-): Promise<{ readonly isSo: boolean; readonly words: string }> {
+): Promise<{ readonly isGoalReached: boolean; readonly words: string }> {
   const { limits, now } = options;
   const { step, lost, startedAt } = effect;
   const limit = limits.watch[request.kind];
   const begun = now();
   const held = createHeld();
   const target = findServiceTarget(request, step);
-  const forLog = target ? options.forLog?.(target.service, step.machine?.name ?? target.address) : undefined;
+  const forLog = target ? options.logHint?.(target.service, step.machine?.name ?? target.address) : undefined;
   for (;;) {
     const observation = await observeActionTarget(options, request, step, signal);
-    const evidence = { now: observation, before, startedAt, isLost: lost !== null, heldMs: held(observation), forLog };
+    const evidence = {
+      now: observation,
+      before,
+      startedAt,
+      isLost: lost !== null,
+      heldMs: held(observation),
+      logHint: forLog,
+    };
     const judgement = judge(request, step, evidence);
     const { is, words } = judgement;
-    if (is !== 'not yet') return { isSo: is === 'so', words };
+    if (is !== 'not yet') return { isGoalReached: is === 'so', words };
     if (now() - begun >= limit || signal.aborted) {
       const late = describeStepTimeout(request, judgement, limit, forLog);
-      return { isSo: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
+      return { isGoalReached: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
     }
     notify(words);
     await pause(limits.look, signal);

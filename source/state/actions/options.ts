@@ -2,7 +2,7 @@ import type { ActionRequest } from '../../domain/actions/types.ts';
 import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { Feed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
@@ -62,7 +62,7 @@ export interface ActionOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'readFromNodes' | 'readNow' | 'note'>;
   /** This client is audited, so every command that changes something is logged before and after it runs. */
-  readonly client: Client;
+  readonly client: TalosClient;
   /** This provides the kubeconfig for changing a Node object. */
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   readonly surveyStore: SurveyStore;
@@ -92,7 +92,7 @@ export interface ActionOptions {
   /** Returns a reason if a run is working on the node, and otherwise null. */
   readonly getBusyReason: (address: string) => string | null;
   /** Returns a hint on how to open a service's log on the named node. The default names the live view's key. */
-  readonly forLog?: ((service: string, node: string) => string) | undefined;
+  readonly logHint?: ((service: string, node: string) => string) | undefined;
   readonly limits: ActionLimits;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;

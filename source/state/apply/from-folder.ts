@@ -17,9 +17,9 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import { ownImagePlaces } from '../../domain/upgrade-k8s/version-changes.ts';
 import { listed } from '../../domain/words.ts';
-import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { rewrite as convertedText, findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
+import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { findRewriteBlocker, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
 
@@ -177,8 +177,8 @@ function convertToFolderLayout({ documents: folder }: FolderConfiguration, node:
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const plan = kept && planLike(folder, kept, { name: hostname ?? address, role, version });
   if (!plan || findRewriteBlocker(there.kept) !== null) return there;
-  const text = convertedText(there.kept, plan);
-  const read = readDocuments(text);
+  const text = rewriteToNewForm(there.kept, plan);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) return there;
   const { active, disk } = there;
   const now = { documents: read.documents };
@@ -204,7 +204,7 @@ export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   const upgrade = neededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${listed(unset)}`;
   return {
-    text: applied.length === 0 ? there.kept : changedConfiguration(there.kept, valueChanges(applied, documents)),
+    text: applied.length === 0 ? there.kept : applyConfigurationChanges(there.kept, valueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
     inForm: there === input.there ? undefined : getPersistedDocuments(there),
     stays,

@@ -8,7 +8,7 @@ import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
 import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
 import { lastKnownRemovals, type RemovedUse, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
-import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
+import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
 
@@ -86,7 +86,7 @@ export function textFromUpgrade(
   }
   const unknown = `unknown whether Talos ${talos} works with Kubernetes ${upgrade.to}`;
   return {
-    text: changedConfiguration(there.kept, changes),
+    text: applyConfigurationChanges(there.kept, changes),
     notes: [...(blocker === undefined ? [unknown] : []), ...removed.notes],
   };
 }

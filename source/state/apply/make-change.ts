@@ -14,11 +14,11 @@ import { unknownDocuments } from '../../domain/preflight/documents.ts';
 import type { Replacement } from '../../domain/run/types.ts';
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import { counted } from '../../domain/words.ts';
-import type { RunProgram } from '../../talosctl/child.ts';
-import type { Program } from '../../talosctl/commands.ts';
+import type { ProgramRunner } from '../../talosctl/child.ts';
+import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { resemblesPlaceholder } from '../../talosctl/parse/secret-placeholders.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { isPlaceholderLike } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { matchedNode } from '../drift/compare-nodes.ts';
@@ -31,10 +31,10 @@ const atOnce = 4;
 type Checked = { readonly problem: string } | { readonly unchecked: string } | null;
 
 interface CheckOptions {
-  readonly run: RunProgram;
+  readonly run: ProgramRunner;
   /** Returns the local talosctl to use for nodes of this Talos version, and that talosctl's version. */
   readonly programFor: (talosVersion: string | null) => {
-    readonly talosctl: Program;
+    readonly talosctl: TalosctlExecutable;
     readonly version: string | null;
   };
 }
@@ -129,7 +129,7 @@ export interface MadeChange {
 
 /** Detects the placeholders that this program or another tool shows instead of a secret. */
 const isStandIn = (value: unknown): boolean =>
-  isOpenValue(value) || (typeof value === 'string' && (value.includes(hiddenMark) || resemblesPlaceholder(value)));
+  isOpenValue(value) || (typeof value === 'string' && (value.includes(hiddenMark) || isPlaceholderLike(value)));
 
 const standInsIn = (documents: Documents): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
@@ -188,7 +188,7 @@ const takesAway = ({ folder, node, path }: Difference): boolean =>
 /** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
 export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChangeStatus, { readonly kind: 'ready' }> {
   const { text, kept, inForm = kept, talosVersion, notes, stays, upgrade, publicKeyOf } = input;
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) {
     const place = read.line === null ? '' : `, line ${read.line}`;
     const reason = `the new configuration is not valid: ${read.reason}${place}`;

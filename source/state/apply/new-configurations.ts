@@ -7,7 +7,7 @@ import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
-import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { inGroups } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -96,7 +96,7 @@ async function withCheckedVersions(
   made: NewText | NotReady,
 ): Promise<NewText | NotReady> {
   if ('kind' in made || task.upgrade || made.text === there.kept) return made;
-  const read = readDocuments(made.text);
+  const read = parseConfigDocuments(made.text);
   // An invalid configuration is rejected later.
   if (!('documents' in read)) return made;
   const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');

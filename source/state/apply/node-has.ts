@@ -1,12 +1,12 @@
 import { inferPendingKind, type NodeConfigurations, type Pending } from '../../domain/drift/node-drift.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { Channel } from '../channel.ts';
 import type { Kept, NotReady } from './from-folder.ts';
 
 export interface ReadNodesOptions {
-  readonly client: Pick<Client, 'readConfigurations'>;
+  readonly client: Pick<TalosClient, 'readConfigurations'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
 }
 

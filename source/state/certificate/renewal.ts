@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
 import { roleOfNode } from '../../domain/node.ts';
-import type { Client } from '../../talosctl/client.ts';
-import { inPrivateFolder } from '../../talosctl/private-file.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Channel } from '../channel.ts';
 import { type FileWriters, readKubeconfigTarget, writeTarget } from '../kubeconfig/kubeconfig-target.ts';
@@ -34,7 +34,7 @@ export interface Renewal {
 export interface RenewalOptions {
   readonly cluster: ClusterStore;
   readonly channel: Pick<Channel, 'readFromNodes'>;
-  readonly client: Pick<Client, 'createTalosconfig'>;
+  readonly client: Pick<TalosClient, 'createTalosconfig'>;
   /** The path of the talosconfig. */
   readonly talosconfig: string;
   /** Puts the new certificate into the text of the talosconfig. @throws AppError */
@@ -43,7 +43,7 @@ export interface RenewalOptions {
   /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
   readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
   /** Returns the suffix that is appended to the old file's name for the backup. */
-  readonly backupEnding: () => string;
+  readonly backupSuffix: () => string;
 }
 
 const timeoutMs = 30_000;
@@ -61,7 +61,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
 
   /** Returns the text of the new talosconfig. @throws AppError */
   const make = (node: string, roles: readonly string[]): Promise<string> =>
-    inPrivateFolder(async (folder) => {
+    withPrivateFolder(async (folder) => {
       let file = '';
       let tries = 0;
       const { signal } = ending;
@@ -92,8 +92,8 @@ export function createRenewal(options: RenewalOptions): Renewal {
     if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
     const target = await readKubeconfigTarget(talosconfig);
     const text = await options.replaceIn(target.text ?? '', await make(node, roles));
-    const { writers, backupEnding } = options;
-    const backup = await writeTarget(target, text, { writers, backupEnding: backupEnding() });
+    const { writers, backupSuffix: backupEnding } = options;
+    const backup = await writeTarget(target, text, { writers, backupSuffix: backupEnding() });
     return { kind: 'done', backup };
   }
 

@@ -60,7 +60,7 @@ export function followOwnWork({ run, actions, now }: OwnWorkOptions) {
 
   const isRecent = ({ endedAt }: Touched): boolean => endedAt === null || now() - endedAt < graceMs;
   return {
-    whatToDo(key: string): Exclude<WhatToDo, 'tell'> | null {
+    decideReport(key: string): Exclude<WhatToDo, 'tell'> | null {
       const own = key === 'etcd' ? [...touched.values()] : [touched.get(key)].filter((one) => one !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;

@@ -40,7 +40,7 @@ export interface ChangesOptions {
   /** Whether a node that appears later counts as a change. If not, its first known state is not reported. */
   readonly shouldReportNew: boolean;
   /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
-  readonly whatToDo: (key: string, change: NoticedChange) => WhatToDo;
+  readonly decideReport: (key: string, change: NoticedChange) => WhatToDo;
   readonly notify: (changes: readonly NoticedChange[]) => void;
 }
 
@@ -73,7 +73,7 @@ function updated(book: Book, observations: HealthByKey, at: number, steadyMs: nu
 
 /** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
 export function reportHealthChanges(options: ChangesOptions): () => void {
-  const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, whatToDo, notify } = options;
+  const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, decideReport: whatToDo, notify } = options;
   let lastObserved = selectHealthByKey(cluster.getState());
   let book = updated(new Map(), lastObserved, Date.now(), steadyMs, false);
   /** This holds the time at which each postponed change is considered again. */

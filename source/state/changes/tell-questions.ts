@@ -6,12 +6,17 @@ interface QuestionsOptions {
   /** Returns how long the user has been away. */
   readonly awayMs: () => number;
   /** The user is notified after being away for this long. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly notify: (text: string) => void;
 }
 
 /** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
-export function reportUnansweredQuestions({ run, awayMs, patienceMs, notify }: QuestionsOptions): () => void {
+export function reportUnansweredQuestions({
+  run,
+  awayMs,
+  timeoutMs: patienceMs,
+  notify,
+}: QuestionsOptions): () => void {
   let open: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 

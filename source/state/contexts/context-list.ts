@@ -2,8 +2,8 @@ import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { judgeContext } from '../../domain/contexts/judge-context.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
-import type { Client } from '../../talosctl/client.ts';
-import type { Reading, Via } from '../../talosctl/reading.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import { pause } from '../pause.ts';
 
 /** A machine that is switched off is detected after about 3 s, well within this timeout. */
@@ -23,14 +23,14 @@ const explainEmptyReading = ({ errors, endpointFailure }: Reading<unknown>): str
 
 /** Checks a cluster with two calls: the versions of its first nodes, and whether those that respond are ready. */
 export async function checkContext(
-  client: Pick<Client, 'readFact'>,
+  client: Pick<TalosClient, 'readFact'>,
   { endpoints, nodes }: CheckedCluster,
   signal: AbortSignal,
 ): Promise<ContextCheck> {
   const asked = nodes.slice(0, maxNodesToCheck);
   let reason = 'no endpoints';
   for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
-    const via: Via = { endpoint, timeoutMs, signal };
+    const via: RequestOptions = { endpoint, timeoutMs, signal };
     const versions = await client.readFact('version', asked, via);
     if (versions.values.size === 0) {
       reason = explainEmptyReading(versions);

@@ -11,10 +11,10 @@ import {
 import type { FailureKind } from '../../domain/failure.ts';
 import { hasServiceFailed } from '../../domain/health.ts';
 import type { MachineStatus, Service, UnmetCondition } from '../../domain/node.ts';
-import type { ActionEnd } from '../../talosctl/action-client.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { ActionOutcome } from '../../talosctl/action-client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
-import type { Via } from '../../talosctl/reading.ts';
+import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { DeployState, MemberObservation } from './deploy-state.ts';
 
 /** No service starts without time and network. The other conditions are met eventually. */
@@ -35,7 +35,7 @@ export interface Members {
    * @param others - the other machines' names. The address may now belong to one of them, and bootstrapping a second
    * machine would start a second cluster.
    */
-  bootstrap(address: string, signal: AbortSignal, others: readonly string[]): Promise<ActionEnd>;
+  bootstrap(address: string, signal: AbortSignal, others: readonly string[]): Promise<ActionOutcome>;
 }
 
 const readTimeoutMs = 5000;
@@ -54,16 +54,16 @@ function getEtcdServiceState(services: readonly Service[] | undefined): EtcdJoin
   return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
 }
 
-export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members {
+export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Members {
   /** These machines have voting etcd members. A voter stays a voter, so its status is not read again. */
   const voters = new Set<string>();
-  const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): Via => ({
+  const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): RequestOptions => ({
     endpoint,
     timeoutMs,
     signal,
   });
 
-  async function readEtcdState(address: string, services: readonly Service[] | undefined, how: Via) {
+  async function readEtcdState(address: string, services: readonly Service[] | undefined, how: RequestOptions) {
     const etcd = getEtcdServiceState(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;

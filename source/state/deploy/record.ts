@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
-import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 
 const machine = z.object({
   address: z.string(),
@@ -55,12 +55,12 @@ export function openDeployRecords(stateFolder: string, folder: string): DeployRe
   const file = path.join(stateFolder, 'deployments', `${name}.json`);
   return {
     unfinished() {
-      const { data } = schema.safeParse(readJson(file));
+      const { data } = schema.safeParse(tryReadJsonFile(file));
       return data && !data.isFinished ? data : null;
     },
     save(record) {
       makePrivateFolderSync(path.dirname(file));
-      writeJson(file, record);
+      writeJsonAtomically(file, record);
     },
   };
 }

@@ -8,7 +8,7 @@ import type { PastChange } from '../../domain/history.ts';
 import { loading, withError, withValue } from '../../domain/loaded.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
 import { isSilent } from '../../domain/node.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
@@ -40,7 +40,7 @@ export interface Doctor {
 
 export interface DoctorOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: Channel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
   readonly look: (address: string, signal: AbortSignal) => Promise<WithoutCredentials>;
@@ -51,7 +51,7 @@ export interface DoctorOptions {
   /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readWayBack: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
   /** Reads the unexpected stops from the timeline. */
-  readonly readStops?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
+  readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   readonly toFailure: (error: unknown) => Failure;
@@ -74,7 +74,7 @@ const maxInsecureProbes = 8;
 export const nothingExamined: DoctorState = {
   nodes: new Map(),
   warnings: loading,
-  strangers: {},
+  insecureResponses: {},
   changes: [],
   wayBack: null,
   stops: new Map(),
@@ -92,7 +92,7 @@ function withReadings(before: DoctorState['nodes'], results: DoctorState['nodes'
 }
 
 async function readStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
-  const stops = await options.readStops?.(options.now() - stopsCountMs, signal);
+  const stops = await options.readUnexpectedBoots?.(options.now() - stopsCountMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
@@ -103,7 +103,7 @@ async function probeUnresponsiveNodes(
 ): Promise<void> {
   const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, maxInsecureProbes);
   const results = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
-  if (!signal.aborted) store.setState({ strangers: Object.fromEntries(results) });
+  if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
 
 export function createDoctor(options: DoctorOptions): Doctor {

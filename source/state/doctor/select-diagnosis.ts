@@ -26,7 +26,7 @@ export interface DoctorState {
   readonly nodes: ReadonlyMap<string, TabsState>;
   readonly warnings: Loaded<readonly PodWarning[]>;
   /** How each unresponsive machine responds to a request without credentials, by address. */
-  readonly strangers: Readonly<Record<string, WithoutCredentials>>;
+  readonly insecureResponses: Readonly<Record<string, WithoutCredentials>>;
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
   /** This is only read if there is a problem that a Kubernetes upgrade could have caused. */
@@ -46,7 +46,7 @@ export type DoctorStore = StoreApi<DoctorState>;
 /** Returns every machine, with the data that the live view and the doctor have about it. */
 export function selectDiagnosedNodes(
   cluster: ClusterState,
-  { nodes, strangers }: DoctorState,
+  { nodes, insecureResponses: strangers }: DoctorState,
 ): readonly DiagnosedNode[] {
   return liveCluster(cluster).diagnosedNodes.map((diagnosed) => {
     const stranger = strangers[diagnosed.node.address];

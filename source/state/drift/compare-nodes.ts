@@ -22,7 +22,7 @@ import {
 import { closeValues, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import { inGroups } from '../batches.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -34,7 +34,7 @@ const nodesPerCall = 25;
 
 export interface CompareOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<Client, 'readConfigurations'>;
+  readonly client: Pick<TalosClient, 'readConfigurations'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly publicKeyOf: PublicKeyGetter;
 }

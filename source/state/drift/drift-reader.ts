@@ -47,7 +47,7 @@ export interface DriftReader {
   /** Reads the folder and the nodes once. */
   read(): Promise<void>;
   /** Reads periodically, and also when the folder or a version changes or the user refreshes. */
-  keepUp(): void;
+  keepUpdated(): void;
   /** Reads again, after any read that is in progress. */
   again(): void;
   stop(): void;
@@ -100,7 +100,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   return {
     store,
     read,
-    keepUp() {
+    keepUpdated() {
       if (isWanted) return;
       isWanted = true;
       later(0);

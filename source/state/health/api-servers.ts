@@ -4,7 +4,7 @@ import { apiServerProblem } from '../../domain/health/judge-api-server.ts';
 import { getLoadError, lastValue } from '../../domain/loaded.ts';
 import { type ApiServerProblem, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -25,13 +25,13 @@ export interface ApiServerWatch {
    * Reads after the first complete refresh, then occasionally, and whenever something suggests a change.
    * @param isShown - whether the cluster's health is displayed. It is not "healthy" until the first read ends.
    */
-  keepUp(isShown: boolean): void;
+  keepUpdated(isShown: boolean): void;
   stop(): void;
 }
 
 export interface ApiServerWatchOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: Channel['readFromNodes'];
   readonly probeApiServers: ApiServerProber;
   /** This is true if the user named the nodes, in which case the Node objects are never listed. */
@@ -151,7 +151,7 @@ export function watchApiServers({
 
   return {
     read: (pods) => read(true, pods),
-    keepUp(isShown) {
+    keepUpdated(isShown) {
       if (isShown) update(cluster, (now) => ({ ...now, isCheckingApi: true }));
       void whenSettled(cluster, firstReadingMs).then(() => {
         if (signal.aborted) return;

@@ -1,12 +1,12 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
 import type { Result } from '../preflight/survey-store.ts';
 
 export interface ServerAskerOptions {
-  readonly client: Pick<Client, 'readSurvey'>;
+  readonly client: Pick<TalosClient, 'readSurvey'>;
   readonly readFromNodes: Channel['readFromNodes'];
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
   readonly requestReadyz: (

@@ -102,7 +102,7 @@ async function fill(file: FileHandle, content: string | Uint8Array, owner: Kubec
 export interface WriteOptions {
   readonly writers: FileWriters;
   /** The suffix that is appended to the file's name for its backup, or null for no backup. */
-  readonly backupEnding: string | null;
+  readonly backupSuffix: string | null;
 }
 
 /**
@@ -112,7 +112,7 @@ export interface WriteOptions {
 export async function writeTarget(
   target: KubeconfigTarget,
   text: string,
-  { writers, backupEnding }: WriteOptions,
+  { writers, backupSuffix: backupEnding }: WriteOptions,
 ): Promise<string | null> {
   const folder = path.dirname(target.path);
   makePrivateFolderSync(folder);

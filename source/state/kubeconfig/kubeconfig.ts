@@ -9,7 +9,7 @@ import type {
   Wishes,
 } from '../../domain/kubeconfig/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { timePart } from '../../text/file-words.ts';
+import { formatFileTimestamp } from '../../text/file-words.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whenIs } from '../pause.ts';
 import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
@@ -197,8 +197,8 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     const isOwn = store.getState().look?.request.way === 'own';
     try {
       const text = offer.merged(isOwn ? null : target.text, plan);
-      const backupEnding = plan.replaces ? `.bak-${timePart(now())}` : null;
-      const backup = await writeTarget(target, text, { writers, backupEnding });
+      const backupEnding = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
+      const backup = await writeTarget(target, text, { writers, backupSuffix: backupEnding });
       return { path: target.path, backup, plan };
     } catch (error) {
       return { problem: `not written: ${describeError(error)}` };

@@ -1,5 +1,5 @@
 import { createLineSplitter } from '../../talosctl/lines.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
 import { type Channel, dialledMs } from '../channel.ts';
 import { logCommand } from './commands.ts';
 import { createFeeder } from './intake.ts';
@@ -31,7 +31,7 @@ export interface LogChildOptions {
 }
 
 /** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
-export function waitForStreamEnd(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
+export function waitForStreamEnd(end: Promise<StreamResult>, wanted: AbortSignal): Promise<StreamResult | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
   const stop = (): void => resolve(null);
   wanted.addEventListener('abort', stop);
@@ -81,12 +81,12 @@ function getLongestTail(tails: readonly number[]): number {
  * Runs one process that follows logs, and returns how it ended, or null if it was cancelled. A cancelled process
  * reports nothing more, but may take a moment to exit.
  */
-export async function runChild(options: LogChildOptions): Promise<StreamEnd | null> {
+export async function runChild(options: LogChildOptions): Promise<StreamResult | null> {
   const { tracks, follow, wanted, onChunk, onError, onTooShort } = options;
   const [first] = tracks;
   if (!first) return null;
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
-  const wantedTail = getLongestTail(tracks.map((track) => track.wantedTail()));
+  const wantedTail = getLongestTail(tracks.map((track) => track.requestedTail()));
   const tail = isLong && wantedTail >= 0 ? getLongTailPerLog(tracks.length) : wantedTail;
   for (const track of tracks) track.begin(tail, isLong);
   const feed = createFeeder(tracks);

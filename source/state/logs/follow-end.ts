@@ -1,8 +1,8 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
+import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
 
 export interface LogInterruption {
   /** One sentence that says what failed and what happens next. */
@@ -49,9 +49,9 @@ function isFailureOfSource({ address }: LogSource, failure: ClassifiedFailure): 
 }
 
 /** A followed log never ends by itself, so any end is an interruption. Returns null if talos-tui stopped it. */
-export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): LogInterruption | null {
+export function describeEnd({ stderr, failure }: StreamResult, source: LogSource): LogInterruption | null {
   if (failure?.kind === 'cancelled') return null;
-  const { byNode, unnamed } = readErrors(stderr);
+  const { byNode, unnamed } = parseErrorReport(stderr);
   const own = byNode.get(source.address) ?? unnamed.find((one) => isFailureOfSource(source, one));
   return toLogInterruption(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
 }
@@ -66,7 +66,7 @@ export interface NodeLogError {
 /** Parses one line of a process's standard error. Returns null if the line is not about a node. */
 export function parseNodeLogError(line: string, sources: readonly LogSource[]): NodeLogError | null {
   if (notice.test(line)) return null;
-  const { byNode, unnamed } = readErrors(line);
+  const { byNode, unnamed } = parseErrorReport(line);
   const [named] = byNode;
   const failure = named?.[1] ?? unnamed[0];
   if (!failure) return null;

@@ -1,5 +1,5 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
 import { type Channel, dialledMs } from '../channel.ts';
 import { pause } from '../pause.ts';
 import { runChild } from './child.ts';
@@ -53,7 +53,7 @@ function createRetries() {
 type Retries = ReturnType<typeof createRetries>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
-function reportStreamEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: boolean } | null {
+function reportStreamEnd(tracks: readonly Track[], end: StreamResult): { readonly isSlow: boolean } | null {
   const interruptions = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
   for (const { track, trouble } of interruptions) if (trouble) track.interrupt(trouble.error);
   if (interruptions.every(({ trouble }) => trouble === null)) return null;
@@ -103,7 +103,7 @@ function canStall([first]: readonly Track[]): boolean {
 
 /**
  * Follows logs until the signal aborts, with one process at a time, restarted after growing delays. Nothing is reported
- * after the abort, but the last process may take a moment to exit (see `Runner`).
+ * after the abort, but the last process may take a moment to exit (see `TalosctlRunner`).
  */
 export async function followLogs(options: FollowerOptions): Promise<void> {
   const { tracks, follow, signal, onRenewal, isAnswering, gate } = options;
@@ -151,7 +151,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
   }
 
   /** Runs one process. Returns null if it was cancelled. */
-  async function once(wanted: AbortSignal): Promise<StreamEnd | null> {
+  async function once(wanted: AbortSignal): Promise<StreamResult | null> {
     touch();
     const own = new AbortController();
     life = own;

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { createLineSplitter } from '../../talosctl/lines.ts';
-import { createEventReader, eventTime } from '../../talosctl/parse/events.ts';
+import { createEventLineParser, parseEventTime } from '../../talosctl/parse/events.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import type { Track } from './track.ts';
 
@@ -180,12 +180,12 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
 /** Each event becomes one line, `TIME TYPE ACTOR MESSAGE`, and is identified by its ID. */
 function createEventFeeder(tracks: readonly Track[]): (chunk: Buffer) => void {
   const splitter = createLineSplitter();
-  const reader = createEventReader();
+  const reader = createEventLineParser();
   const [only] = tracks.length === 1 ? tracks : [];
   return (chunk) => {
     for (const { node, id, kind, subject, message } of reader.push(splitter.push(chunk))) {
       const track = only ?? tracks.find(({ source }) => source.address === node);
-      const at = eventTime(id);
+      const at = parseEventTime(id);
       const text = `${new Date(at).toISOString()} ${kind} ${subject} ${message}`.trimEnd();
       const bytes = Buffer.from(text);
       track?.line(bytes, 0, bytes.length, text, { key: id, at });

@@ -1,5 +1,5 @@
 import { splitBoots } from '../../domain/timeline/boot-log.ts';
-import { classify } from '../../talosctl/failures.ts';
+import { classifyFailure } from '../../talosctl/failures.ts';
 import type { Channel } from '../channel.ts';
 import { takeFile } from '../take-file.ts';
 
@@ -25,7 +25,7 @@ async function readOne(follow: Channel['follow'], address: string, file: string,
   // A truncated read is useless, because the end of the file is what matters.
   if (cut !== null) return { kind: 'failed', problem: `${file} is too large or arrives too slowly` };
   if (end.failure === null && end.exitCode === 0) return { text: bytes.toString() };
-  const { kind, message } = end.failure ?? classify(end.stderr);
+  const { kind, message } = end.failure ?? classifyFailure(end.stderr);
   if (kind === 'permission') {
     return { kind: 'role', problem: 'reading the kernel log of earlier boots requires the role os:admin' };
   }

@@ -56,7 +56,7 @@ function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => nu
       archive.mark(ring, mark);
       return ring.next - 1;
     }
-    archive.remark(ring, line, { ...mark, from: last.from });
+    archive.replaceMark(ring, line, { ...mark, from: last.from });
     return line;
   };
 }
@@ -128,7 +128,7 @@ export function createLedger(source: LogSource, archive: LogArchive, bootMarker:
       doubtful = null;
       boot = now;
       if (Date.now() - mark.to > lateBootMs) return false;
-      archive.remark(ring, line, { ...mark, kind: 'reboot' });
+      archive.replaceMark(ring, line, { ...mark, kind: 'reboot' });
       return true;
     },
   };

@@ -110,7 +110,7 @@ async function giveUp(track: Track, read: ReadLines, count: number, since: numbe
 
 /** The next process detects that the log restarted, unless it requests no backlog, so then the lines are added here. */
 function begunAnew(track: Track, texts: readonly string[]): false {
-  if (track.wantedTail() === 0) track.fill(texts);
+  if (track.requestedTail() === 0) track.fill(texts);
   return false;
 }
 
@@ -144,8 +144,8 @@ export async function recover(
     const texts = await read(tail);
     if (texts === 'failed') return false;
     if (texts === 'hung') return giveUp(track, read, count, since);
-    if (known.length === 0 && (texts.length >= track.wantedPast || texts.length < tail)) {
-      track.fill(texts, Math.max(0, texts.length - track.wantedPast));
+    if (known.length === 0 && (texts.length >= track.initialBacklog || texts.length < tail)) {
+      track.fill(texts, Math.max(0, texts.length - track.initialBacklog));
       return false;
     }
     if (joinUp(track, known, texts)) return false;

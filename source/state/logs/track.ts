@@ -36,9 +36,9 @@ export interface Track {
   /** This is true if a long tail is needed but would stall talosctl, so `recoverStalledLog` must read in steps. */
   readonly needsRecovery: boolean;
   /** Returns how many past lines the process should request. A negative number means all. */
-  wantedTail(): number;
+  requestedTail(): number;
   /** The number of recent lines to show while none are known. After a 64 KiB line, it is unlimited. */
-  readonly wantedPast: number;
+  readonly initialBacklog: number;
   /** Returns the last lines that have no gap between them, or just the last line if no backlog is shown. */
   known(): readonly JoinLine[];
   /** Call this when a process starts with a backlog of `tail` lines (all if negative). `isLong` marks the maximum. */
@@ -176,7 +176,7 @@ export function createTrack(options: TrackOptions): Track {
     get needsRecovery() {
       return joining.needsRecovery();
     },
-    get wantedPast() {
+    get initialBacklog() {
       return tailLines < 0 || current !== source || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
     },
     known() {
@@ -185,7 +185,7 @@ export function createTrack(options: TrackOptions): Track {
       return [joinLine(source.kind, lastText, Date.now())];
     },
     // All lines of a replacement container are new, so its whole log is requested.
-    wantedTail: () => (joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1)),
+    requestedTail: () => (joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1)),
     begin(tail, isLong = false) {
       hasLines = false;
       joining.begin(tail < 0 ? longTail : tail, isLong);

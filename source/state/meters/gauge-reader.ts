@@ -7,7 +7,7 @@ import { getBootMarker, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
 import { byLoad, podUses } from '../../domain/tabs/pods.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';
@@ -50,7 +50,7 @@ interface Visit {
 
 interface GaugeReaderOptions {
   readonly store: ClusterStore;
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   /** Returns whether the user is watching the screen. The default is always true. */
   readonly isWatched?: () => boolean;

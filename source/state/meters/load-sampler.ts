@@ -6,7 +6,7 @@ import { withGauges } from '../../domain/meters/record.ts';
 import type { CpuSample, NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { memoryPercent } from '../../domain/steady.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
@@ -22,7 +22,7 @@ const maxCounterAgeMs = 15_000;
 
 interface LoadSamplerOptions {
   readonly store: ClusterStore;
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly isWatched: () => boolean;
 }

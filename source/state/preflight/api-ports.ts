@@ -1,4 +1,4 @@
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 
 export const defaultApiPort = 6443;
@@ -9,7 +9,7 @@ export async function readApiPorts(
   {
     client,
     readFromNodes,
-  }: { readonly client: Pick<Client, 'readSurvey'>; readonly readFromNodes: Channel['readFromNodes'] },
+  }: { readonly client: Pick<TalosClient, 'readSurvey'>; readonly readFromNodes: Channel['readFromNodes'] },
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<ReadonlyMap<string, number>> {
   const { values } = await readFromNodes(

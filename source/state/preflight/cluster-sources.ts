@@ -5,8 +5,8 @@ import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { joinFirst } from '../../domain/words.ts';
-import type { Client } from '../../talosctl/client.ts';
-import type { Reading, Via } from '../../talosctl/reading.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Channel } from '../channel.ts';
@@ -78,7 +78,7 @@ export const nobodyAnswers: Failure = {
 
 export interface ClusterSourcesOptions {
   readonly survey: SurveyStore;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
@@ -112,7 +112,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   /** Returns the value from the first node that has it, or else the first failure. */
   async function readFromFirst<T>(
     controlPlanes: readonly string[],
-    read: (node: string, via: Via) => Promise<Reading<T>>,
+    read: (node: string, via: RequestOptions) => Promise<Reading<T>>,
   ): Promise<Result<T>> {
     let failure: Failure | undefined;
     for (const node of controlPlanes) {

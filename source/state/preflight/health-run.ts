@@ -5,10 +5,10 @@ import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
 import { addressHints } from '../../domain/inventory.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type Role, roleOfNode } from '../../domain/node.ts';
-import { classify, essence } from '../../talosctl/failures.ts';
-import { createHealthProgress } from '../../talosctl/parse/health.ts';
+import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
+import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
 import { quoteOutput } from '../../talosctl/parse/not-understood.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -75,22 +75,22 @@ function getLastErrorLine(stderr: string): string | null {
 }
 
 /** Builds the result of a run that ended by itself. */
-function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<HealthReport> {
+function concludeHealth(steps: readonly HealthStep[], end: StreamResult): Result<HealthReport> {
   const lastLine = getLastErrorLine(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
-    return { problem: end.failure ?? (classify(lastLine ?? '') satisfies Failure) };
+    return { problem: end.failure ?? (classifyFailure(lastLine ?? '') satisfies Failure) };
   }
   if (steps.length === 0) {
     const message = `talosctl health listed no checks${lastLine === null ? '' : `; it printed ${quoteOutput(lastLine)}`}`;
     return { problem: { kind: 'parse', message, hint: null } };
   }
   const isWaiting = steps.some(({ state }) => state === 'waiting');
-  const failure = lastLine === null ? null : classify(lastLine);
+  const failure = lastLine === null ? null : classifyFailure(lastLine);
   if (isWaiting && end.exitCode !== null && failure?.kind === 'timeout' && !failure.connection) {
     const failed = steps.map((step) => (step.state === 'waiting' ? { ...step, state: 'failed' as const } : step));
     return { value: { steps: failed, isOver: true, problem: null } };
   }
-  const ending = end.failure?.message ?? essence(lastLine ?? '');
+  const ending = end.failure?.message ?? stripErrorPrefixes(lastLine ?? '');
   return { value: { steps, isOver: true, problem: end.exitCode === 0 ? null : ending } };
 }
 
@@ -106,7 +106,7 @@ interface HealthRunOptions {
 /** Runs `talosctl health`. Any output after the signal aborts is ignored. */
 export async function runHealth(options: HealthRunOptions): Promise<Result<HealthReport>> {
   const { follow, node, command, signal, onProgress } = options;
-  const progress = createHealthProgress();
+  const progress = createHealthProgressParser();
   const enough = new AbortController();
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), timeLimitMs);

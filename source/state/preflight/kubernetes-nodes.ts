@@ -16,13 +16,13 @@ export interface KubernetesNodes {
   /** Reads the Node objects once and stores any error. `canWait` gives a snapshot the normal, longer timeout. */
   read(canWait?: boolean): Promise<void>;
   /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
-  keepUp(): void;
+  keepUpdated(): void;
   stop(): void;
 }
 
 export interface KubernetesNodesOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'noteKubernetes'>;
+  readonly feed: Pick<Feed, 'saveKubernetesNodes'>;
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
   /** @throws AppError if the API cannot be reached. The error never contains a secret. */
   readonly listMachines: (
@@ -75,21 +75,21 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   async function readOnce(limitMs: number): Promise<void> {
     const state = cluster.getState();
     if (state.roles !== null && !state.roles.includes('os:admin')) {
-      feed.noteKubernetes({ problem: notAllowed });
+      feed.saveKubernetesNodes({ problem: notAllowed });
       return;
     }
     if (state.trouble !== null) {
-      feed.noteKubernetes({ problem: explainNoControlPlane(state) });
+      feed.saveKubernetesNodes({ problem: explainNoControlPlane(state) });
       return;
     }
     const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);
     try {
       const value = await machines(signal, limitMs);
-      if (!stopped.signal.aborted) feed.noteKubernetes({ value });
+      if (!stopped.signal.aborted) feed.saveKubernetesNodes({ value });
     } catch (error) {
       if (stopped.signal.aborted) return;
       if (!(error instanceof AppError)) throw error;
-      feed.noteKubernetes({ problem: error.toFailure() });
+      feed.saveKubernetesNodes({ problem: error.toFailure() });
     }
   }
 
@@ -118,7 +118,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
 
   return {
     read,
-    keepUp() {
+    keepUpdated() {
       if (fixedNodes) return;
       void whenSettled(cluster, firstReadingMs).then(() => {
         if (stopped.signal.aborted) return;

@@ -4,8 +4,8 @@ import { getMinorVersion } from '../../domain/minors.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import { isGivenUp } from '../../domain/node-facts.ts';
 import { type RecordedPast, type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
-import type { Client } from '../../talosctl/client.ts';
-import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
 import { inGroups } from '../batches.ts';
 import type { Channel } from '../channel.ts';
@@ -53,7 +53,7 @@ export interface NodeReader {
 export interface NodeReaderOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly signal: AbortSignal;
   readonly readPast?: () => RecordedPast;
@@ -99,7 +99,7 @@ async function readUnlessNodeLost<K extends SurveyFact>(
   const lostOne = new AbortController();
   const checkTimer = setInterval(() => batch.some(isGone) && lostOne.abort(), lostNodeCheckIntervalMs);
   const ends = AbortSignal.any([signal, lostOne.signal]);
-  const read = (nodes: readonly string[], via: Via) => client.readSurvey(fact, nodes, via);
+  const read = (nodes: readonly string[], via: RequestOptions) => client.readSurvey(fact, nodes, via);
   const reading = await channel.readFromNodes(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
   const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
   return lostOne.signal.aborted && isCancelled ? 'ended' : reading;

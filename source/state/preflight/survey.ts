@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { lastValue } from '../../domain/loaded.ts';
 import type { RecordedPast } from '../../domain/preflight/survey.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import { isImageName } from '../../talosctl/survey-client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterStore } from '../store.ts';
@@ -32,7 +32,7 @@ type PullImages = (
 
 interface PullOptions {
   readonly survey: SurveyStore;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly isReadOnly: () => boolean;
   readonly signal: AbortSignal;
@@ -99,7 +99,7 @@ export interface SurveyReader {
   /** Reads everything again. The known values stay until the new ones arrive. */
   refresh(): void;
   /** Starts or refreshes the survey, and resolves when all data is fresh. It never resolves if it is stopped first. */
-  readAnew(): Promise<void>;
+  readFresh(): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFact[]): Promise<void>;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
@@ -119,7 +119,7 @@ export interface SurveyReader {
 export interface SurveyOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
@@ -197,7 +197,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
   return {
     start,
     refresh: () => session?.again(),
-    readAnew() {
+    readFresh() {
       if (session) session.again();
       else start();
       return whenComplete();

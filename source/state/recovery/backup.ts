@@ -12,7 +12,7 @@ import {
   unfinishedName,
 } from '../../domain/snapshot-names.ts';
 import { type DatedSnapshot, isInFuture, outdated } from '../../domain/snapshot-order.ts';
-import { isThereSync, makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, pathExistsSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
 import {
@@ -84,7 +84,7 @@ async function tidy(
   );
   const unproven = others.filter(({ isProven }) => !isProven).map(({ file }) => file);
   const notDeleted = await removeAll(folder, expired);
-  const deleted = expired.filter((file) => !isThereSync(path.join(folder, file)));
+  const deleted = expired.filter((file) => !pathExistsSync(path.join(folder, file)));
   return { deleted, earlier, unproven, notDeleted };
 }
 
@@ -145,7 +145,7 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
   const folder = getTargetFolder(job);
   const at = encrypt ? privateFolder : folder;
   try {
-    if ('file' in target && isThereSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
+    if ('file' in target && pathExistsSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
       await removeAll(one, abandoned(await readdir(one), cluster, now));
@@ -176,11 +176,11 @@ const getNotePath = (
 /** The live view reads this note, as it does not know where jobs save snapshots. @throws a file system error. */
 export function noteNewest(job: NotePlace, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
-  writeText(getNotePath(job), JSON.stringify(newest));
+  writeTextAtomically(getNotePath(job), JSON.stringify(newest));
 }
 
 function readNote(job: NotePlace): NewestBackup | null {
-  const note = readJson(getNotePath(job)) ?? readJson(getNotePath(job, job.cluster.name)) ?? {};
+  const note = tryReadJsonFile(getNotePath(job)) ?? tryReadJsonFile(getNotePath(job, job.cluster.name)) ?? {};
   const { path: noted, at } = note as Partial<NewestBackup>;
   return typeof noted === 'string' && typeof at === 'number' ? { path: noted, at } : null;
 }

@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import type { RestoreOrders } from '../../domain/recovery/restore-orders.ts';
 import { noAnswers, type RestoreAnswers, restoreLimits, restoreRisks } from '../../domain/recovery/restore-state.ts';
-import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 
 const schema = z.object({
   version: z.literal(1),
@@ -38,7 +38,7 @@ export function openAnswers(stateFolder: string, cluster: string, snapshot: stri
   };
   return {
     read({ wipes, restore }, now) {
-      const { data } = schema.safeParse(readJson(file));
+      const { data } = schema.safeParse(tryReadJsonFile(file));
       const changedAt = Math.max(restore?.at ?? 0, ...wipes.values());
       if (!data || changedAt < data.at || now - data.at > restoreLimits.resume) return noAnswers;
       const { at, lost, accepted, choice } = data;
@@ -54,7 +54,7 @@ export function openAnswers(stateFolder: string, cluster: string, snapshot: stri
       firstAt ??= now;
       tried(() => {
         makePrivateFolderSync(path.dirname(file));
-        writeJson(file, { version: 1, at: firstAt, snapshot, lost, accepted, choice });
+        writeJsonAtomically(file, { version: 1, at: firstAt, snapshot, lost, accepted, choice });
       });
     },
     forget: () => tried(() => rmSync(file, { force: true })),

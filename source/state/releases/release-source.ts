@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { createStore } from 'zustand/vanilla';
 import { stableVersionsIn, withListed, withListedKubernetes } from '../../domain/releases/listed.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type Download, readKubernetesList, readTalosList } from './read-lists.ts';
 
@@ -62,7 +62,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
 
   /** A cache from another factory is ignored: its versions differ, and the user's consent does not carry over. */
   function read(): Kept {
-    const { data } = keptSchema.safeParse(readJson(file));
+    const { data } = keptSchema.safeParse(tryReadJsonFile(file));
     return data?.factory === factory ? data : { version: 1, factory };
   }
 
@@ -95,7 +95,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     take({ ...kept, ...change });
     try {
       makePrivateFolderSync(path.dirname(file));
-      writeText(file, `${JSON.stringify(kept)}\n`);
+      writeTextAtomically(file, `${JSON.stringify(kept)}\n`);
       notSaved = null;
     } catch (error) {
       notSaved = explainError(error);

@@ -13,7 +13,7 @@ export interface RunTasks {
     work: (signal: AbortSignal) => Promise<void>,
   ) => void;
   /** Aborts the tasks that the run no longer needs. */
-  readonly sweep: (state: RunState) => void;
+  readonly abortStale: (state: RunState) => void;
   /** Aborts all tasks and refuses new ones. Resolves once all have settled, even those aborted earlier. */
   readonly stop: () => Promise<void>;
 }
@@ -44,7 +44,7 @@ export function createRunTasks(): RunTasks {
       });
       unsettled.add(settled);
     },
-    sweep(state) {
+    abortStale(state) {
       for (const [name, task] of tasks) if (!task.isWanted(state)) abort(name);
     },
     async stop() {

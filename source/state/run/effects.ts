@@ -93,7 +93,7 @@ export function createEffects(context: EffectContext): Effects {
     nudge(address) {
       if (getCurrentStep(state())?.node.address === address) watching.nudge();
     },
-    endOldQuestion: age.endIfOver,
+    endOldQuestion: age.endIfExpired,
   };
 }
 

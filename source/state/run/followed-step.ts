@@ -2,7 +2,7 @@ import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { getCommandTraits, type ReportedProgress } from '../../domain/run/progress.ts';
 import type { Step } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
-import { createUpgradeProgress } from '../../talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../talosctl/parse/upgrade-progress.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import type { Steps } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
@@ -83,7 +83,7 @@ function withoutTimesUntil(told: ReportedProgress, caughtUpAt: number): Reported
 /** Reads a step's output from the start, without affecting the step. */
 export function followOutput(options: FollowedStepOptions): Following {
   const { step, address, startedAt, now, onChange } = options;
-  const progress = createUpgradeProgress(getCommandTraits(step.action, step.command.command), startedAt);
+  const progress = createUpgradeProgressParser(getCommandTraits(step.action, step.command.command), startedAt);
   const output = createOutputLines();
   const beganAt = now();
   const caughtUpAt = beganAt - startedAt > freshMs ? beganAt + freshMs : null;

@@ -19,7 +19,7 @@ interface QuestionAge {
   /** Starts the timer for the question with this ticket. */
   readonly begin: (ticket: number) => void;
   /** Withdraws the open question if it is too old. Returns true if it did. */
-  readonly endIfOver: () => boolean;
+  readonly endIfExpired: () => boolean;
 }
 
 export function createQuestionAge({ tools, tasks, state, answer }: EffectContext): QuestionAge {
@@ -46,7 +46,7 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
         },
       );
     },
-    endIfOver() {
+    endIfExpired() {
       // Timers stop while the computer is suspended, so the clock is checked as well.
       if (asked === null || !isAsked(state()) || now() - asked.at < limit) return false;
       end();
@@ -115,14 +115,14 @@ async function objectionsTo(
   const [members, server, data] = await Promise.all([
     handlers.checkQuorum(run, node, signal).catch((error: unknown) => ({
       blocker: `could not check the other etcd members: ${explainError(error)}`,
-      isHeard: false,
+      hasResponse: false,
     })),
     handlers.findRestartBlocker(run, node, step.action, signal).catch(explainError),
     dataObjection(context, isDrained, signal),
   ]);
   const reason = members.blocker ?? server;
   const cluster: Objection | null =
-    reason === null ? null : { reason, certainty: members.isHeard ? 'likely' : 'blind' };
+    reason === null ? null : { reason, certainty: members.hasResponse ? 'likely' : 'blind' };
   return { cluster, data };
 }
 

@@ -16,8 +16,8 @@ import type {
 } from '../../domain/run/types.ts';
 import type { ListedWorkloads } from '../../domain/run/workloads.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
-import type { runGate } from '../../run-step/run-gate.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { runGateCommand } from '../../run-step/run-gate.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { ActionOptions, ApiLimits } from '../actions/options.ts';
 import type { NewConfigurations } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
@@ -51,7 +51,7 @@ export interface QuorumCheckResult {
   /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
   readonly blocker: string | null;
   /** This is false if no other member responded, in which case the local network may be down. */
-  readonly isHeard: boolean;
+  readonly hasResponse: boolean;
 }
 
 /**
@@ -96,7 +96,7 @@ export interface EffectHandlers {
   /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
   configurationFor(node: RunNode): string | null;
   /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
-  changedPlaces(node: RunNode): readonly string[];
+  changedPaths(node: RunNode): readonly string[];
   /** Observes the node once. The node itself is the endpoint only if there is no other. */
   observe(state: RunState, node: RunNode, signal: AbortSignal): Promise<Observation>;
   /**
@@ -141,7 +141,7 @@ type SetCordon = (
 export interface HandlerOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
-  readonly client: Client;
+  readonly client: TalosClient;
   /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
@@ -175,7 +175,7 @@ export interface HandlerOptions {
   /** Records a change made without talosctl in the audit log. @throws AppError if the write fails */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
   /** Runs the gate command once. Tests replace this. */
-  readonly runGate: typeof runGate;
+  readonly runGate: typeof runGateCommand;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

@@ -1,12 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { makePrivateFolderSync, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, syncFolder, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 import {
   getProcessIdentity,
   getProcessStatus,
   type ProcessIdentity,
-  toIdentity,
+  parseProcessIdentity,
 } from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -50,9 +50,9 @@ const highest = (row: Row): number => Math.max(0, ...row.numbers());
 /** Returns null if nobody holds the lock file with this number. */
 function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
   if (number === 0) return null;
-  const content = readJson(row.file(number)) as { released?: unknown; since?: unknown } | null;
+  const content = tryReadJsonFile(row.file(number)) as { released?: unknown; since?: unknown } | null;
   if (content?.released === true) return null;
-  const by = toIdentity(content);
+  const by = parseProcessIdentity(content);
   const file = row.file(number);
   if (by === null) return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
   const presence = getProcessStatus(by);
@@ -77,7 +77,7 @@ export function isTaken(stateFolder: string, clusterId: string): boolean {
 /** Returns false if another process has created this number first. */
 function claim(row: Row, number: number, content: unknown): boolean {
   const temporary = path.join(row.folder, `.${randomUUID()}`);
-  writeJson(temporary, content);
+  writeJsonAtomically(temporary, content);
   try {
     // Unlike a rename, a hard link never replaces an existing file, and its content is complete at once.
     linkSync(temporary, row.file(number));
@@ -114,5 +114,5 @@ function take(row: Row, now: number): ClusterLock {
   // Another process won the race, and the next attempt finds out which.
   if (!claim(row, number, content)) return take(row, now);
   for (const lower of row.numbers().filter((other) => other < number)) rmSync(row.file(lower), { force: true });
-  return { kind: 'ours', release: () => writeJson(row.file(number), { released: true }) };
+  return { kind: 'ours', release: () => writeJsonAtomically(row.file(number), { released: true }) };
 }

@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { lastValue } from '../../domain/loaded.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
-import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 
 /** The file lists the cordons that our own runs have left behind, for all clusters. */
 const schema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
@@ -12,7 +12,7 @@ type Cordon = z.infer<typeof schema>['cordons'][number];
 const fileIn = (stateFolder: string): string => path.join(stateFolder, 'cordons.json');
 
 function read(stateFolder: string): readonly Cordon[] {
-  const { success, data } = schema.safeParse(readJson(fileIn(stateFolder)));
+  const { success, data } = schema.safeParse(tryReadJsonFile(fileIn(stateFolder)));
   return success ? data.cordons : [];
 }
 
@@ -42,5 +42,5 @@ export function noteOwnCordons(
   if (left.length === 0 && others.length === before.length) return;
   makePrivateFolderSync(stateFolder);
   const cordons = [...others, ...left.map((address) => ({ clusterId, address }))];
-  writeText(fileIn(stateFolder), `${JSON.stringify({ cordons })}\n`);
+  writeTextAtomically(fileIn(stateFolder), `${JSON.stringify({ cordons })}\n`);
 }

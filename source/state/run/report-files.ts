@@ -9,7 +9,7 @@ import {
 } from '../../domain/run/report.ts';
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
-import { writeText } from '../../run-step/durable.ts';
+import { writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { EffectHandlers } from './hands.ts';
 import { getJournalStateFolder } from './journal.ts';
@@ -28,8 +28,8 @@ export const isReported = (journal: string): boolean => existsSync(reportFiles(j
 /** The JSON file is written last, so its presence means the report is complete. File errors are thrown. */
 function writeReport(journal: string, report: RunReport, markdown: string): void {
   const files = reportFiles(journal);
-  writeText(files.markdown, markdown);
-  writeText(files.json, `${JSON.stringify(report, null, 2)}\n`);
+  writeTextAtomically(files.markdown, markdown);
+  writeTextAtomically(files.json, `${JSON.stringify(report, null, 2)}\n`);
 }
 
 /** The cluster does not show who set a cordon, so the next run would take ours for an administrator's. */

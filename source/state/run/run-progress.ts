@@ -14,7 +14,7 @@ import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from '
 export interface ProgressTrack {
   readonly state: RunState;
   readonly turns: readonly TurnTimes[];
-  readonly sightings: Sightings | null;
+  readonly milestones: Sightings | null;
   /** This is when the last step started, or null before the first step. */
   readonly stepAt: number | null;
   /** This is when talosctl last applied a configuration, or null. A trial counts from then, despite later steps. */
@@ -27,7 +27,7 @@ function createTracker(plan: RunPlan): ProgressTrack {
   return {
     state: begin(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
-    sightings: null,
+    milestones: null,
     stepAt: null,
     appliedAt: null,
     endedAt: null,
@@ -43,7 +43,7 @@ export function trackAfter(track: ProgressTrack, { at, event }: JournalEntry, st
     turns: track.turns.map((turn, index) =>
       turnAfter(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
     ),
-    sightings: verified(sighted(isStep ? begun(state) : track.sightings, before, { at, event }), before, state, at),
+    milestones: verified(sighted(isStep ? begun(state) : track.milestones, before, { at, event }), before, state, at),
     stepAt: isStep || event.type === 'started' ? at : track.stepAt,
     appliedAt: appliedAt(track, { at, event }, state),
     endedAt: track.endedAt ?? (state.phase === 'ended' ? at : null),
@@ -169,7 +169,7 @@ export function toRunProgress(live: Live, step: FollowedStep | null, trouble: st
     startedAt: begunAt,
     turns: track.turns,
     step,
-    sightings: track.sightings,
+    milestones: track.milestones,
     trialEndsAt: getTrialDeadline(track.state, track.appliedAt),
     activity,
     checks,

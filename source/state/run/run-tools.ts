@@ -1,9 +1,9 @@
 import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { endStep } from '../../run-step/end-step.ts';
+import { terminateStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
-import { endOfStep, type StepCommand, settleStep } from '../../run-step/step-state.ts';
+import { getStepEndTime, type StepCommand, withdrawPendingStep } from '../../run-step/step-state.ts';
 import type { Audit } from '../audit.ts';
 import type { EffectHandlers } from './hands.ts';
 
@@ -49,13 +49,19 @@ export const runLimits: RunLimits = {
 /** These functions control a step's supervisor. Tests replace them. */
 export interface Steps {
   readonly startStep: typeof startStep;
-  readonly settleStep: typeof settleStep;
+  readonly settleStep: typeof withdrawPendingStep;
   readonly followStep: typeof followStep;
-  readonly endStep: typeof endStep;
-  readonly endOfStep: typeof endOfStep;
+  readonly endStep: typeof terminateStep;
+  readonly endOfStep: typeof getStepEndTime;
 }
 
-export const realSteps: Steps = { startStep, settleStep, followStep, endStep, endOfStep };
+export const realSteps: Steps = {
+  startStep,
+  settleStep: withdrawPendingStep,
+  followStep,
+  endStep: terminateStep,
+  endOfStep: getStepEndTime,
+};
 
 export interface RunTools {
   readonly handlers: EffectHandlers;

@@ -45,7 +45,7 @@ export interface RunProgress {
   /** The index is the node's position in the plan. */
   readonly turns: readonly TurnTimes[];
   readonly step: FollowedStep | null;
-  readonly sightings: Sightings | null;
+  readonly milestones: Sightings | null;
   /** This is when the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
   readonly activity: Activity | null;

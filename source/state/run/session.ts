@@ -80,7 +80,7 @@ export interface Session {
 
 /** Starts a new run, whose plan must already be in the journal. */
 export function beginSession(options: SessionOptions): Session {
-  const { session, takeOn } = createSession(options, []);
+  const { session, startEffects: takeOn } = createSession(options, []);
   takeOn(begin(options.plan));
   return session;
 }
@@ -104,7 +104,7 @@ interface OpenSession {
   readonly live: Live;
   readonly stepHandler: StepHandler;
   readonly dispatcher: Dispatcher;
-  readonly takeOn: (first: Advance) => void;
+  readonly startEffects: (first: Advance) => void;
 }
 
 function createSession(options: SessionOptions, entries: readonly JournalEntry[]): OpenSession {
@@ -150,11 +150,11 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
       live.checks = checks;
     },
     onObservation(observation) {
-      const { sightings } = live.track;
-      live.track = { ...live.track, sightings: withObservation(sightings, state(), observation, tools.now()) };
+      const { milestones: sightings } = live.track;
+      live.track = { ...live.track, milestones: withObservation(sightings, state(), observation, tools.now()) };
       onChange();
     },
-    answeredAt: () => live.track.sightings?.answeredAt ?? null,
+    answeredAt: () => live.track.milestones?.answeredAt ?? null,
     stepAt: () => live.track.stepAt,
     report: (signal) => reportIt(options, live, finish.now, signal),
   });
@@ -167,7 +167,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     live.track = trackAfter(live.track, entry, next.state);
     // The activity text belongs to the previous ticket or phase.
     if (next.state.ticket !== before.ticket || next.state.phase !== before.phase) live.activity = null;
-    tasks.sweep(next.state);
+    tasks.abortStale(next.state);
     followTrial(live.track);
     if (next.state.phase === 'ended') endWatch();
     updateResumeSummary(live, stepHandler.isRunning);
@@ -200,7 +200,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
   const takeOn = ({ state: first, effects: wanted }: Advance): void => {
     for (const effect of wanted) effects.begin(effect, first);
   };
-  return { session, live, stepHandler, dispatcher, takeOn };
+  return { session, live, stepHandler, dispatcher, startEffects: takeOn };
 }
 
 async function reportIt(

@@ -25,7 +25,7 @@ function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNote
   const before: StepNotes['before'] = (of, outcome) => {
     const { program, endpoint, node, command } = of.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
-    const summary = summaryOfChange(of.node.task ?? plan.task, handlers.changedPlaces(of.node));
+    const summary = summaryOfChange(of.node.task ?? plan.task, handlers.changedPaths(of.node));
     audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
   };
   return {

@@ -2,11 +2,11 @@ import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
 import { isFrom } from '../../domain/minors.ts';
-import { isThereSync, makePrivateFolderSync, syncFolder } from '../../run-step/durable.ts';
-import type { Client } from '../../talosctl/client.ts';
-import { essence } from '../../talosctl/failures.ts';
+import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import { stripErrorPrefixes } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
-import { explainError, fileNamePart, timePart } from '../../text/file-words.ts';
+import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Channel } from '../channel.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
@@ -49,7 +49,7 @@ export function encryptsBundles(version: string | null): boolean {
 
 /** The name is unique to the millisecond. */
 export function bundleName(node: string, at: number, isEncrypted: boolean): string {
-  return `support-${fileNamePart(node)}-${timePart(at)}.zip${isEncrypted ? '.age' : ''}`;
+  return `support-${toFileNamePart(node)}-${formatFileTimestamp(at)}.zip${isEncrypted ? '.age' : ''}`;
 }
 
 interface BundleJob {
@@ -75,7 +75,7 @@ interface Bundle {
 type Collected = { readonly bundle: Bundle } | { readonly problem: string };
 
 interface BundleOptions {
-  readonly client: Pick<Client, 'collectSupport'>;
+  readonly client: Pick<TalosClient, 'collectSupport'>;
   readonly channel: Pick<Channel, 'readFromNodes'>;
 }
 
@@ -131,7 +131,7 @@ async function mayHoldFiles(file: string, hasFailed: boolean): Promise<boolean> 
 
 /** For a silent node, talosctl 1.14 repeats one reason with ever more text, so only the shortest is used. */
 function listDistinctReasons(problems: readonly SupportProblem[]): readonly string[] {
-  const all = [...new Set(problems.map(({ message }) => essence(message)))];
+  const all = [...new Set(problems.map(({ message }) => stripErrorPrefixes(message)))];
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
 }
 
@@ -170,7 +170,7 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
 export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<Collected> {
   try {
     makePrivateFolderSync(path.dirname(job.file));
-    if (isThereSync(job.file)) return { problem: `the file already exists: ${job.file}` };
+    if (pathExistsSync(job.file)) return { problem: `the file already exists: ${job.file}` };
   } catch (error) {
     return { problem: explainError(error) };
   }

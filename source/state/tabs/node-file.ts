@@ -1,4 +1,4 @@
-import { classify } from '../../talosctl/failures.ts';
+import { classifyFailure } from '../../talosctl/failures.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import type { Channel } from '../channel.ts';
 import { type TakenFile, takeFile } from '../take-file.ts';
@@ -34,7 +34,7 @@ async function* decodeLines(bytes: Buffer, path: string, cut: string | null): As
 function findFileProblem({ bytes, cut, end }: TakenFile, path: string): string | null {
   const { failure, exitCode, stderr } = end;
   if (cut === null && (failure !== null || exitCode !== 0)) {
-    const { kind, message } = failure ?? classify(stderr);
+    const { kind, message } = failure ?? classifyFailure(stderr);
     return kind === 'permission'
       ? `not allowed: reading a file requires os:admin (${message})`
       : `${path} could not be read: ${message}`;

@@ -3,9 +3,9 @@ import type { Failure } from '../../domain/failure.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { getMinorVersion } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { Client } from '../../talosctl/client.ts';
-import { needsOneNode } from '../../talosctl/commands.ts';
-import { getPart, getPartCommand, getPartTimeout, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import { isSingleNodeCommand } from '../../talosctl/commands.ts';
+import { getPart, getPartCommand, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import { inGroups, maxNodesPerCall } from '../batches.ts';
 import type { Channel } from '../channel.ts';
 import { findUnsupportedError, noReadings, type PartResult, partKey, type TabsState, withPart } from './tab-store.ts';
@@ -20,7 +20,7 @@ const nodesPerGet = { min: 25, max: 250 };
 const callsAtOnce = 8;
 
 export interface ReadTabsOptions {
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: Channel['readFromNodes'];
   readonly signal: AbortSignal;
   readonly now: () => number;
@@ -44,9 +44,9 @@ function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly
   );
 }
 
-function getBatchSize(part: WantedPart, nodes: number): number {
+function getBatchSize(part: PartRequest, nodes: number): number {
   const command = getPartCommand(part);
-  if (needsOneNode(command) || isOneText(command)) return 1;
+  if (isSingleNodeCommand(command) || isOneText(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
   return Math.min(nodesPerGet.max, Math.max(nodesPerGet.min, Math.ceil(nodes / callsPerPart)));
 }
@@ -54,14 +54,14 @@ function getBatchSize(part: WantedPart, nodes: number): number {
 interface Late {
   readonly nodes: readonly string[];
   /** This is true if other nodes in the same call did respond. */
-  readonly isHeard: boolean;
+  readonly hasResponse: boolean;
 }
 
 /**
  * If some nodes responded, a slow link ran out of time midway, so the rest are retried together. If none did, one node
  * hangs and blocks the others, so they are retried in smaller groups.
  */
-function planRetryGroups({ nodes, isHeard }: Late): readonly (readonly string[])[] {
+function planRetryGroups({ nodes, hasResponse: isHeard }: Late): readonly (readonly string[])[] {
   if (isHeard) return nodes.length === 0 ? [] : [nodes];
   return nodes.length < 2 ? [] : inGroups(nodes, Math.ceil(nodes.length / callsAtOnce));
 }
@@ -72,18 +72,18 @@ function planRetryGroups({ nodes, isHeard }: Late): readonly (readonly string[])
  */
 export async function readTabs(
   nodes: readonly NodeRecord[],
-  wanted: readonly WantedPart[],
+  wanted: readonly PartRequest[],
   { client, readFromNodes, signal, now }: ReadTabsOptions,
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const limit = pLimit(callsAtOnce);
   const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]));
-  const take = (address: string, part: WantedPart, result: PartResult): void => {
+  const take = (address: string, part: PartRequest, result: PartResult): void => {
     const state = states.get(address) ?? noReadings;
     states.set(address, withPart(state, address, partKey(part), result, now()));
   };
 
-  async function readGroup(group: readonly string[], part: WantedPart): Promise<Late> {
+  async function readGroup(group: readonly string[], part: PartRequest): Promise<Late> {
     const reading = await readFromNodes(group, (targets, via) => client.readPart(part, targets, via), {
       signal,
       ...getPartTimeout(part.part),
@@ -95,10 +95,10 @@ export async function readTabs(
     }
     const isLate = (address: string): boolean =>
       !reading.values.has(address) && (reading.errors.get(address) ?? unanswered).kind === 'timeout';
-    return { nodes: group.filter(isLate), isHeard: reading.values.size > 0 };
+    return { nodes: group.filter(isLate), hasResponse: reading.values.size > 0 };
   }
 
-  async function readPart(part: WantedPart): Promise<void> {
+  async function readPart(part: PartRequest): Promise<void> {
     const targets = nodes.filter((node) => {
       const { contact } = node;
       const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
@@ -110,7 +110,7 @@ export async function readTabs(
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
       // If several groups get no response at all, the cause is not a single hanging node.
-      const isHopeless = groups.length > 1 && !late.some(({ isHeard }) => isHeard);
+      const isHopeless = groups.length > 1 && !late.some(({ hasResponse: isHeard }) => isHeard);
       groups = isHopeless || signal.aborted ? [] : late.flatMap(planRetryGroups);
     }
   }

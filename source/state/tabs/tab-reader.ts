@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import type { Client } from '../../talosctl/client.ts';
-import { classify } from '../../talosctl/failures.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
-import type { EachPart, StreamPart } from '../../talosctl/tabs/part.ts';
-import { getPart, getPartTimeout, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
+import type { PerItemPart, StreamPart } from '../../talosctl/tabs/part.ts';
+import { getPart, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
@@ -47,7 +47,7 @@ function getLastPartValue(name: string, { readings }: TabsState): unknown {
 }
 
 /** Reads the missing details of another part's items, a few at a time. */
-async function readEach(name: string, part: EachPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
+async function readEach(name: string, part: PerItemPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
   const items = getLastPartValue(part.of, state());
   if (items === null) return;
   const begun = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
@@ -77,8 +77,8 @@ interface StreamOptions {
 }
 
 /** Returns null if the stream ended normally. */
-const getStreamFailure = ({ failure, exitCode, stderr }: StreamEnd): Failure | null =>
-  failure ?? (exitCode === 0 ? null : classify(stderr));
+const getStreamFailure = ({ failure, exitCode, stderr }: StreamResult): Failure | null =>
+  failure ?? (exitCode === 0 ? null : classifyFailure(stderr));
 
 /** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
 async function followPart(
@@ -114,13 +114,13 @@ export const apartMs = 2000;
 /** Describes what to read for the open tab. */
 export interface WantedTab {
   readonly address: string;
-  readonly parts: readonly WantedPart[];
+  readonly parts: readonly PartRequest[];
   /** This is the delay between reads, or null to read again only on request. */
   readonly everyMs: number | null;
   /** If the tab shows rates, its second reading is taken early. */
   readonly hasRates?: boolean;
   /** If true, the data is discarded when the tab closes, because it contains secrets. */
-  readonly forgets: boolean;
+  readonly shouldDiscard: boolean;
 }
 
 /** Reads the data of a node screen's tab, but only while the tab is shown. */
@@ -135,7 +135,7 @@ interface TabReader {
 
 interface TabReaderOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<Client, 'readPart'>;
+  readonly client: Pick<TalosClient, 'readPart'>;
   readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
   readonly now: () => number;
 }
@@ -150,7 +150,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   let current: WantedTab | null = null;
   let ending = new AbortController();
 
-  function take(address: string, part: WantedPart, result: PartResult): void {
+  function take(address: string, part: PartRequest, result: PartResult): void {
     if (isCancelled(result)) return;
     const before = store.getState();
     const after = withPart(before, address, partKey(part), result, now());
@@ -158,14 +158,14 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   /** If the node's Talos does not support the part, this stores an error for the tab to show. */
-  function isKnown(address: string, wanted: WantedPart): boolean {
+  function isKnown(address: string, wanted: PartRequest): boolean {
     const error = findUnsupportedError(cluster.getState().nodes.byId[address], getPart(wanted.part));
     if (error !== null) take(address, wanted, { problem: error });
     return error === null;
   }
 
   /** Returns the node's response, or null if the read was cancelled. */
-  async function request(address: string, part: WantedPart, signal: AbortSignal) {
+  async function request(address: string, part: PartRequest, signal: AbortSignal) {
     const options = { signal, ...getPartTimeout(part.part) };
     const read = () => channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
     const reading = await limit(() => (signal.aborted ? null : read()));
@@ -175,7 +175,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   /** Returns true if the node responded. */
-  async function readOne(address: string, part: WantedPart, signal: AbortSignal): Promise<boolean> {
+  async function readOne(address: string, part: PartRequest, signal: AbortSignal): Promise<boolean> {
     const result = await request(address, part, signal);
     if (result === null) return false;
     take(address, part, result);
@@ -183,7 +183,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   /** Reads the details of another part's items, after that part. */
-  async function readItems(address: string, wanted: WantedPart, signal: AbortSignal): Promise<void> {
+  async function readItems(address: string, wanted: PartRequest, signal: AbortSignal): Promise<void> {
     const part = getPart(wanted.part);
     if (part.kind !== 'each') return;
     await readEach(wanted.part, part, {
@@ -213,7 +213,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     }
   }
 
-  function follow(address: string, wanted: WantedPart, signal: AbortSignal): void {
+  function follow(address: string, wanted: PartRequest, signal: AbortSignal): void {
     const part = getPart(wanted.part);
     if (part.kind !== 'stream' || !isKnown(address, wanted)) return;
     const { words } = wanted;
@@ -232,7 +232,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   function end(): void {
     ending.abort();
-    if (current?.forgets) {
+    if (current?.shouldDiscard) {
       store.setState(withoutParts(store.getState(), current.parts.map(partKey)), true);
     }
   }

@@ -4,8 +4,8 @@ import type { Failure } from '../../domain/failure.ts';
 import { type Loaded, lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { Versions } from '../../talosctl/tabs/part.ts';
-import { getPart, type PartName, type PartValue, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import type { TalosVersionRange } from '../../talosctl/tabs/part.ts';
+import { getPart, type PartName, type PartRequest, type PartValue } from '../../talosctl/tabs/parts.ts';
 
 /** Holds what has been read for one part of the open node. */
 export interface PartReading<T> {
@@ -29,7 +29,7 @@ export const noReadings: TabsState = { address: null, readings: {} };
 
 export const createTabStore = (): TabStore => createStore<TabsState>()(() => noReadings);
 
-export function partKey({ part, words }: WantedPart): string {
+export function partKey({ part, words }: PartRequest): string {
   return JSON.stringify([part, ...words]);
 }
 
@@ -78,7 +78,10 @@ export function withoutParts(state: TabsState, keys: readonly string[]): TabsSta
 }
 
 /** Returns an error if the node's Talos lacks the part. If its version is unknown, Talos itself will refuse. */
-export function findUnsupportedError(node: NodeRecord | undefined, { since, before }: Versions): Failure | null {
+export function findUnsupportedError(
+  node: NodeRecord | undefined,
+  { since, before }: TalosVersionRange,
+): Failure | null {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
   if (since !== undefined && isFrom(since, version) === false) {
@@ -90,11 +93,11 @@ export function findUnsupportedError(node: NodeRecord | undefined, { since, befo
 }
 
 /** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */
-export function dueParts(wanted: readonly WantedPart[], { readings }: TabsState, now: number): readonly WantedPart[] {
+export function dueParts(wanted: readonly PartRequest[], { readings }: TabsState, now: number): readonly PartRequest[] {
   return wanted.filter((one) => {
     const part = getPart(one.part);
     const reading = readings[partKey(one)];
-    if (part.kind !== 'read' || part.holdsMs === undefined || reading?.loaded.status !== 'ok') return true;
-    return reading.at === null || Math.abs(now - reading.at) >= part.holdsMs;
+    if (part.kind !== 'read' || part.maxAgeMs === undefined || reading?.loaded.status !== 'ok') return true;
+    return reading.at === null || Math.abs(now - reading.at) >= part.maxAgeMs;
   });
 }

@@ -90,7 +90,7 @@ async function withoutKeptLog(
   const keeping = targets.filter(({ boot }) => mayKeepBoots(boot.version));
   if (keeping.length < 2) return [];
   return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
-    value && !value.mayLack && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],
+    value && !value.mayBeIncomplete && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],
   );
 }
 

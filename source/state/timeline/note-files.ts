@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { hash } from '../../domain/hash.ts';
 import { getNoteEndTime, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
-import { makePrivateFolderSync, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
 
@@ -78,7 +78,7 @@ export function writeNotes(folder: string, name: string, notes: readonly Timelin
       return room >= 0;
     });
   makePrivateFolderSync(folder);
-  writeText(path.join(folder, `${name}.jsonl`), lines.reverse().join(''));
+  writeTextAtomically(path.join(folder, `${name}.jsonl`), lines.reverse().join(''));
 }
 
 export interface NoteFile {

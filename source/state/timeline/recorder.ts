@@ -33,13 +33,13 @@ export interface RecorderOptions extends HistoryReaderOptions {
 export interface Recorder {
   readonly store: Pick<StoreApi<Timeline>, 'getState' | 'subscribe'>;
   /** Follows the live view until `stop`, and records that the cluster was being watched. */
-  keepUp(): void;
+  keepUpdated(): void;
   /** Reads the machines again for the history that the live view does not show. */
   again(): void;
   /** Reads the timeline once, for a CLI command. */
   read(signal: AbortSignal): Promise<Timeline>;
   /** Returns `unexpectedBoots` for the doctor, after reading the due logs of machines booted after `since`. */
-  readStops(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
+  readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   stop(): void;
 }
 
@@ -226,7 +226,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
 
   return {
     store,
-    keepUp() {
+    keepUpdated() {
       live ??= followLive(options, record);
     },
     again: () => live?.again(),
@@ -236,7 +236,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       await record().readRecent(null, signal);
       return record().publish(false, false);
     },
-    async readStops(since, signal) {
+    async readUnexpectedBoots(since, signal) {
       await readLogs(signal, since);
       // The program may be ending, and its files may already be gone.
       if (!signal.aborted) record().book.save();

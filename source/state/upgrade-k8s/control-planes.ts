@@ -8,7 +8,7 @@ import {
   type Readyz,
 } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
-import type { Client } from '../../talosctl/client.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
 import type { Feed } from '../feed.ts';
 import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
 import { kubeconfigNow, type SurveyReader } from '../preflight/survey.ts';
@@ -23,7 +23,7 @@ const firstConnectMs = 3000;
 
 export interface ControlPlanesOptions {
   readonly cluster: ClusterStore;
-  readonly client: Client;
+  readonly client: TalosClient;
   readonly feed: Pick<Feed, 'readFromNodes'>;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   readonly requestReadyz: (

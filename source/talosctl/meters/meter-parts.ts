@@ -1,14 +1,14 @@
 import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { wholeText } from '../parsers.ts';
-import { proxied } from '../reading.ts';
-import { readPart } from '../tabs/part.ts';
+import { createWholeTextParser } from '../parsers.ts';
+import { proxiedReader } from '../reading.ts';
+import { createPolledPart } from '../tabs/part.ts';
 
 /** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
 const ticksPerSecond = 100;
 
 /** Sums the first line of /proc/stat as Talos does for `get cpustat`. @throws Error if it is missing */
-export function readKernelCpu(text: string): CpuSample {
+export function parseProcStatCpu(text: string): CpuSample {
   const fields = /^cpu +(\d+(?: \d+){4,})\n/.exec(text)?.[1];
   if (fields === undefined) throw new Error('no CPU times in /proc/stat');
   const seconds = fields.split(' ').map((ticks) => Number(ticks) / ticksPerSecond);
@@ -19,12 +19,12 @@ export function readKernelCpu(text: string): CpuSample {
 
 /** Both parts need os:admin, as every file read does. */
 export const meterParts = {
-  kernelCpu: readPart(proxied(['read', '/proc/stat'], wholeText(readKernelCpu))),
+  kernelCpu: createPolledPart(proxiedReader(['read', '/proc/stat'], createWholeTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */
-  sensorFile: readPart(([path = '']) =>
-    proxied(
+  sensorFile: createPolledPart(([path = '']) =>
+    proxiedReader(
       ['read', path],
-      wholeText((text) => sanitizeLine(text.trim())),
+      createWholeTextParser((text) => sanitizeLine(text.trim())),
     ),
   ),
 } as const;

@@ -15,11 +15,11 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { redactedBy, withHiddenMarks } from '../../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import { type Parser, sortByNode } from '../parsers.ts';
-import { unquoted, withoutConfigurationSecrets } from './configuration-text.ts';
-import { readJsonStream } from './json-stream.ts';
-import { type ResourceReader, text } from './resources.ts';
-import { readCells } from './table.ts';
+import { groupByNode, type OutputParser } from '../parsers.ts';
+import { unquoteConfigSpec, withoutConfigurationSecrets } from './configuration-text.ts';
+import { parseJsonStream } from './json-stream.ts';
+import { type ResourceReader, textSchema } from './resources.ts';
+import { parseTableCells } from './table.ts';
 
 /* This file parses resources of any type for the tab and `talos-tui get`: types, tables, YAML and watches. */
 
@@ -27,15 +27,15 @@ import { readCells } from './table.ts';
  * Parses `get TYPE` with whatever columns talosctl prints. For a node without such a resource, talosctl prints nothing,
  * not even a header, so that node's table is empty.
  */
-export const parseResourceTable: Parser<ResourceTable> = (stdout, requested, answered) => {
-  const table = readCells(stdout, ['NODE', 'NAMESPACE']);
+export const parseResourceTable: OutputParser<ResourceTable> = (stdout, requested, answered) => {
+  const table = parseTableCells(stdout, ['NODE', 'NAMESPACE']);
   const hasNode = table?.columns[0] === 'NODE';
   const columns = (table?.columns ?? []).slice(hasNode ? 1 : 0).map(sanitizeLine);
   const entries = (table?.rows ?? []).map((cells) => ({
     node: hasNode ? cells[0] : null,
     value: cells.slice(hasNode ? 1 : 0).map(sanitizeLine),
   }));
-  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
+  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
   const isNoTable = table === null && stdout.trim() !== '';
   const isCut = stdout !== '' && !stdout.endsWith('\n');
   const values = new Map<string, ResourceTable>();
@@ -48,27 +48,27 @@ export const parseResourceTable: Parser<ResourceTable> = (stdout, requested, ans
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoTable || isCut };
 };
 
-const list = z
-  .array(text)
+const stringListSchema = z
+  .array(textSchema)
   .nullish()
   .transform((names) => names ?? []);
 
-const definitionSpec = z.object({
-  aliases: list,
-  defaultNamespace: text.nullish().transform((name) => name ?? ''),
-  displayType: text,
+const resourceDefinitionSchema = z.object({
+  aliases: stringListSchema,
+  defaultNamespace: textSchema.nullish().transform((name) => name ?? ''),
+  displayType: textSchema,
   printColumns: z
-    .array(z.object({ name: text, jsonPath: z.string() }))
+    .array(z.object({ name: textSchema, jsonPath: z.string() }))
     .nullish()
     .transform((columns) => columns ?? []),
   sensitivity: z.string().nullish(),
 });
 
 /** Only simple paths such as `{.status.ready}` and `{@}` are supported. */
-const plainPath = /^\{(?:@|\.([\w.]+))\}$/;
+const simpleJsonPathPattern = /^\{(?:@|\.([\w.]+))\}$/;
 
 function toPrintColumn({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): PrintColumn {
-  const match = plainPath.exec(jsonPath);
+  const match = simpleJsonPathPattern.exec(jsonPath);
   return { title: name.toUpperCase(), path: match ? (match[1] ?? '') : null };
 }
 
@@ -77,7 +77,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
   resources.flatMap(({ metadata, spec }): readonly ResourceType[] => {
     const name = String(metadata.id);
     if (!isSafeArgument(name)) return [];
-    const { aliases, defaultNamespace, displayType, printColumns, sensitivity } = definitionSpec.parse(spec);
+    const { aliases, defaultNamespace, displayType, printColumns, sensitivity } = resourceDefinitionSchema.parse(spec);
     return [
       {
         name,
@@ -97,30 +97,30 @@ function toRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }
 
-const isConfiguration = (type: string | null): boolean => type?.startsWith('machineconfigs.') ?? false;
+const isMachineConfigType = (type: string | null): boolean => type?.startsWith('machineconfigs.') ?? false;
 
-const plain = { type: null, isRedacted: false, specText: null, hiddenSpecText: null } as const;
+const unparsedResourceFields = { type: null, isRedacted: false, specText: null, hiddenSpecText: null } as const;
 
 /** Parses `get TYPE ID -o yaml`. A machine configuration's spec is one quoted line, so it is extracted. */
-export function readResourceText(printed: string): ResourceText {
+export function parseResourceText(printed: string): ResourceText {
   const text = sanitizeText(printed.slice(0, maxResourceTextLength)).trimEnd();
   let type: string | null;
   let isRedacted: boolean;
   let told: unknown;
   try {
     const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
-    if (document.errors.length > 0) return { text, ...plain };
+    if (document.errors.length > 0) return { text, ...unparsedResourceFields };
     // Aliases are not followed, because a few lines of them can expand to billions.
     const whole = toRecord(document.toJS({ maxAliasCount: 0 }));
     const { type: name, annotations } = toRecord(whole.metadata);
     isRedacted = redactedBy in toRecord(annotations);
     type = typeof name === 'string' ? sanitizeLine(name).toLowerCase() : null;
-    told = isConfiguration(type) ? unquoted(whole.spec) : whole.spec;
+    told = isMachineConfigType(type) ? unquoteConfigSpec(whole.spec) : whole.spec;
   } catch {
-    return { text, ...plain };
+    return { text, ...unparsedResourceFields };
   }
   const spec = typeof told === 'string' && told.includes('\n') ? told : null;
-  const hidden = spec !== null && isConfiguration(type) ? withoutConfigurationSecrets(spec) : null;
+  const hidden = spec !== null && isMachineConfigType(type) ? withoutConfigurationSecrets(spec) : null;
   return {
     text: isRedacted ? withHiddenMarks(text) : text,
     type,
@@ -131,42 +131,43 @@ export function readResourceText(printed: string): ResourceText {
 }
 
 /** Holds the events so far, and in `rest` the start of an object that is not complete yet. */
-export interface WatchRead {
+export interface WatchParserState {
   readonly watch: ResourceWatch;
   readonly rest: string;
   /** This is set once talosctl prints something other than an event. That text may hold secrets, so it is dropped. */
   readonly hasGaps?: true;
 }
 
-export const noWatchRead: WatchRead = { watch: noWatch, rest: '' };
+export const initialWatchParserState: WatchParserState = { watch: noWatch, rest: '' };
 
 /** An unfinished object with more characters than this is discarded. */
 const maxPendingLength = 4_000_000;
 const maxFields = 500;
 const maxFieldLength = 2000;
-const deepest = 20;
+const maxFieldDepth = 20;
 
 const watchEventSchema = z.object({
   event: z.enum(['created', 'updated', 'destroyed']),
   metadata: z.object({
-    id: z.union([text, z.number().transform(String)]),
-    namespace: text.nullish().transform((name) => name ?? ''),
-    version: z.union([text, z.number().transform(String)]),
-    phase: text.nullish().transform((phase) => phase ?? ''),
+    id: z.union([textSchema, z.number().transform(String)]),
+    namespace: textSchema.nullish().transform((name) => name ?? ''),
+    version: z.union([textSchema, z.number().transform(String)]),
+    phase: textSchema.nullish().transform((phase) => phase ?? ''),
     updated: z.string().nullish(),
     annotations: z.record(z.string(), z.unknown()).nullish(),
   }),
   spec: z.unknown(),
 });
 
-const isPlain = (value: unknown): boolean => typeof value !== 'object' || value === null;
+const isPrimitive = (value: unknown): boolean => typeof value !== 'object' || value === null;
 
-const isOneField = (value: unknown): boolean => isPlain(value) || (Array.isArray(value) && value.every(isPlain));
+const isLeafValue = (value: unknown): boolean =>
+  isPrimitive(value) || (Array.isArray(value) && value.every(isPrimitive));
 
 const formatFieldValue = (value: unknown): string =>
   sanitizeLine(String(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, maxFieldLength));
 
-function pathBelow(path: string, key: string, isList: boolean): string {
+function joinFieldPath(path: string, key: string, isList: boolean): string {
   const name = sanitizeLine(key).slice(0, maxFieldLength);
   if (isList) return `${path}[${name}]`;
   return path === '' ? name : `${path}.${name}`;
@@ -177,10 +178,10 @@ function flattenSpec(spec: unknown): readonly ResourceField[] {
   const fields: ResourceField[] = [];
   function add(path: string, value: unknown, depth: number): void {
     if (fields.length >= maxFields || value === null || value === undefined) return;
-    if (isOneField(value) || depth >= deepest) fields.push({ path, text: formatFieldValue(value) });
+    if (isLeafValue(value) || depth >= maxFieldDepth) fields.push({ path, text: formatFieldValue(value) });
     else {
       for (const [key, inner] of Object.entries(value)) {
-        add(pathBelow(path, key, Array.isArray(value)), inner, depth + 1);
+        add(joinFieldPath(path, key, Array.isArray(value)), inner, depth + 1);
       }
     }
   }
@@ -203,13 +204,13 @@ function parseWatchEvent(object: unknown): WatchEvent | null {
 }
 
 /** Parses `get TYPE --watch -o json` for one node: one object per event, first one per existing resource. */
-export function readWatch({ watch, rest, hasGaps }: WatchRead, chunk: string): WatchRead {
+export function parseWatchChunk({ watch, rest, hasGaps }: WatchParserState, chunk: string): WatchParserState {
   const all = rest + chunk;
   // talosctl indents its objects, so an object ends at a closing brace at the start of a line.
   const end = all.lastIndexOf('\n}\n');
   const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});
   if (end === -1) return { watch, rest: all.length > maxPendingLength ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };
-  const { objects, broken } = readJsonStream(all.slice(0, end + 3));
+  const { objects, broken } = parseJsonStream(all.slice(0, end + 3));
   const events = objects.map(parseWatchEvent).filter((event) => event !== null);
   return {
     watch: withWatchEvents(watch, events),

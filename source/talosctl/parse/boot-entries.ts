@@ -1,21 +1,21 @@
 import * as z from 'zod';
-import { type ResourceReader, text } from './resources.ts';
+import { type ResourceReader, textSchema } from './resources.ts';
 
 /** This EFI variable names systemd-boot's default entry. */
-export const defaultEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
+export const defaultBootEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
-const bootedEntry = z.object({ bootedEntry: text.nullish() });
+const bootedEntrySchema = z.object({ bootedEntry: textSchema.nullish() });
 
 /** Reads `get bootedentry` (Talos 1.11 and newer). Returns null without systemd-boot. */
 export const readBootedEntry: ResourceReader<string | null> = ([first]) =>
-  first ? (bootedEntry.parse(first.spec).bootedEntry ?? null) : null;
+  first ? (bootedEntrySchema.parse(first.spec).bootedEntry ?? null) : null;
 
 /**
  * The EFI variable has four bytes of attributes, then a name like "Talos-v1.13.4~1.efi" in UTF-16. The boot menu writes
  * the name in lower case.
  * @throws Error if the entry is not a Talos entry
  */
-export function readDefaultVersion(variable: string): string {
+export function parseDefaultBootVersion(variable: string): string {
   const name = variable.slice(4).replaceAll('\0', '');
   const version = /^talos-(v\d+\.\d+\.\d+[\w.-]*?)(?:[~+]\d+)?\.efi$/i.exec(name)?.[1];
   if (version === undefined) throw new Error('the default boot entry is not one of Talos');

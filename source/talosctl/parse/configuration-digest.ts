@@ -1,22 +1,22 @@
 import { createHash } from 'node:crypto';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 
-function ordered(_: string, value: unknown): unknown {
+function sortKeysReplacer(_: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function hash(values: readonly unknown[]): string {
-  const texts = values.map((value) => JSON.stringify(value, ordered)).toSorted();
+function hashValues(values: readonly unknown[]): string {
+  const texts = values.map((value) => JSON.stringify(value, sortKeysReplacer)).toSorted();
   return createHash('sha256').update(texts.join('\n')).digest('hex');
 }
 
 /** Talos drops empty lists and maps when it writes a configuration. */
-function withoutEmpty(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutEmpty);
+function withoutEmptyCollections(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutEmptyCollections);
   if (typeof value !== 'object' || value === null) return value;
   const isEmpty = (one: unknown): boolean => typeof one === 'object' && one !== null && Object.keys(one).length === 0;
-  const fields = Object.entries(value).map(([key, one]) => [key, withoutEmpty(one)]);
+  const fields = Object.entries(value).map(([key, one]) => [key, withoutEmptyCollections(one)]);
   return Object.fromEntries(fields.filter(([, one]) => !isEmpty(one)));
 }
 
@@ -30,7 +30,9 @@ export function computeConfigDigest(
   known: readonly string[] = [],
 ): string {
   // In the newer documents, an empty list may have a meaning.
-  const own = hash(documents.map(({ kind, value }) => (kind === 'v1alpha1' ? withoutEmpty(value) : value)));
-  const older = hash(documents.map(({ value }) => value));
-  return !known.includes(own) && known.includes(older) ? older : own;
+  const current = hashValues(
+    documents.map(({ kind, value }) => (kind === 'v1alpha1' ? withoutEmptyCollections(value) : value)),
+  );
+  const older = hashValues(documents.map(({ value }) => value));
+  return !known.includes(current) && known.includes(older) ? older : current;
 }

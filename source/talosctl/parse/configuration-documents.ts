@@ -13,14 +13,14 @@ export interface ConfigurationParseError {
   readonly line: number | null;
 }
 
-export type ReadDocuments = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationParseError;
+export type ParseDocumentsResult = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationParseError;
 
 /** Writes the documents as YAML 1.1, which is how Talos reads them. */
-export const documentsText = (values: readonly unknown[]): string =>
+export const stringifyDocuments = (values: readonly unknown[]): string =>
   values.map((value) => YAML.stringify(value, { version: '1.1', lineWidth: 0 })).join('---\n');
 
 /** Talos reads file modes such as 0600 as octal, with or without an "o". */
-const octal = {
+const octalScalarTag = {
   tag: 'tag:yaml.org,2002:int',
   default: true,
   test: /^0[0-7]+$/,
@@ -28,14 +28,14 @@ const octal = {
 } satisfies YAML.ScalarTag;
 
 /** With these options, parse errors quote nothing from the configuration. */
-export const yamlOptions = {
+export const configYamlOptions = {
   logLevel: 'silent',
   prettyErrors: false,
-  customTags: (tags: YAML.Tags) => [octal, ...tags],
+  customTags: (tags: YAML.Tags) => [octalScalarTag, ...tags],
 } as const;
 
 /** These messages replace the parser's own, which quote the text. */
-const reasons: Partial<Record<YAML.ErrorCode, string>> = {
+const reasonsByErrorCode: Partial<Record<YAML.ErrorCode, string>> = {
   TAB_AS_INDENT: 'a tab is used where YAML needs spaces',
   DUPLICATE_KEY: 'duplicate field',
   BAD_INDENT: 'the indentation is wrong',
@@ -43,18 +43,18 @@ const reasons: Partial<Record<YAML.ErrorCode, string>> = {
 };
 
 const describeYamlError = ({ code, message }: YAML.YAMLError): string =>
-  /^Implicit \w* ?keys? need/.test(message) ? 'a field has no colon' : (reasons[code] ?? 'not valid YAML');
+  /^Implicit \w* ?keys? need/.test(message) ? 'a field has no colon' : (reasonsByErrorCode[code] ?? 'not valid YAML');
 
 const toNonEmptyString = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' ? sanitizeLine(value) : null;
 
 /** Talos reads the values of these maps as strings, so 010 and 1.10 are not numbers there. */
-const texts = /^(?:node)?(?:labels|annotations|taints)$|^(?:sysctls|sysfs|env|extraArgs)$/i;
+const stringMapKeyPattern = /^(?:node)?(?:labels|annotations|taints)$|^(?:sysctls|sysfs|env|extraArgs)$/i;
 
-function keepTexts(document: YAML.Document.Parsed): void {
+function preserveStringValues(document: YAML.Document.Parsed): void {
   YAML.visit(document, {
     Pair(_, { key, value }) {
-      if (!YAML.isScalar(key) || !YAML.isMap(value) || !texts.test(String(key.value))) return;
+      if (!YAML.isScalar(key) || !YAML.isMap(value) || !stringMapKeyPattern.test(String(key.value))) return;
       for (const { value: one } of value.items) {
         if (YAML.isScalar(one) && typeof one.value === 'number') one.value = one.source;
       }
@@ -63,16 +63,16 @@ function keepTexts(document: YAML.Document.Parsed): void {
 }
 
 /** Returns the documents of a YAML text, or its first error. Empty documents are left out. */
-export function readDocuments(text: string): ReadDocuments {
+export function parseConfigDocuments(text: string): ParseDocumentsResult {
   if (text.length > maxConfigLength)
     return { reason: `longer than ${maxConfigLength / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigurationDocument[] = [];
-  for (const one of YAML.parseAllDocuments(text, { ...yamlOptions, merge: true, lineCounter: counter })) {
+  for (const one of YAML.parseAllDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
     const [error] = one.errors;
     if (error) return { reason: describeYamlError(error), line: counter.linePos(error.pos[0]).line };
     const line = counter.linePos(one.range[0]).line;
-    keepTexts(one);
+    preserveStringValues(one);
     let value: unknown;
     try {
       value = one.toJS({ maxAliasCount: 100 });
@@ -88,19 +88,24 @@ export function readDocuments(text: string): ReadDocuments {
 }
 
 /** A segment is a field name, a list index, or a text that identifies a list entry. */
-export type DocumentStep = string | number | { readonly text: string };
+export type DocumentPathSegment = string | number | { readonly text: string };
 
 /** Finds the entry that equals this text or has it as a field value. Otherwise the text is used as an index. */
-function entryWith({ items }: YAML.YAMLSeq, text: string): number {
-  const is = (value: unknown): boolean => YAML.isScalar(value) && String(value.value) === text;
-  const at = items.findIndex((item) => is(item) || (YAML.isMap(item) && item.items.some(({ value }) => is(value))));
+function findEntryIndex({ items }: YAML.YAMLSeq, text: string): number {
+  const isMatch = (value: unknown): boolean => YAML.isScalar(value) && String(value.value) === text;
+  const at = items.findIndex(
+    (item) => isMatch(item) || (YAML.isMap(item) && item.items.some(({ value }) => isMatch(value))),
+  );
   return at >= 0 ? at : Number(text);
 }
 
 /** Returns a field or list entry with its start offset. */
-function findChild(parent: unknown, step: DocumentStep): { readonly start: number; readonly value: unknown } | null {
+function findChild(
+  parent: unknown,
+  step: DocumentPathSegment,
+): { readonly start: number; readonly value: unknown } | null {
   if (YAML.isSeq(parent)) {
-    const entry = parent.items[typeof step === 'object' ? entryWith(parent, step.text) : Number(step)];
+    const entry = parent.items[typeof step === 'object' ? findEntryIndex(parent, step.text) : Number(step)];
     return YAML.isNode(entry) && entry.range ? { start: entry.range[0], value: entry } : null;
   }
   if (!YAML.isMap(parent)) return null;
@@ -109,7 +114,7 @@ function findChild(parent: unknown, step: DocumentStep): { readonly start: numbe
 }
 
 /** Returns how many segments of the path exist, and the offset at which the last of them starts. */
-function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep[]) {
+function findDeepestMatch(contents: YAML.ParsedNode | null, path: readonly DocumentPathSegment[]) {
   let [start, value, depth]: [number, unknown, number] = [contents?.range[0] ?? 0, contents, 0];
   for (const step of path) {
     const child = findChild(value, step);
@@ -126,12 +131,12 @@ function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep
  */
 export type LineFinder = (
   at: Pick<ConfigurationDocument, 'kind' | 'name'>,
-  path: readonly DocumentStep[],
+  path: readonly DocumentPathSegment[],
 ) => number | null;
 
 export function createLineFinder(text: string): LineFinder {
   const counter = new YAML.LineCounter();
-  const documents = YAML.parseAllDocuments(text, { ...yamlOptions, merge: true, lineCounter: counter });
+  const documents = YAML.parseAllDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter });
   return (at, path) => {
     const same = [...documents].filter((one) => {
       if (!YAML.isMap(one.contents)) return false;
@@ -139,13 +144,13 @@ export function createLineFinder(text: string): LineFinder {
       return kind === at.kind && (at.name === null || name === at.name);
     });
     // A patch may repeat a document, so the one that matches most of the path is used.
-    const [best] = same.map(({ contents }) => innermost(contents, path)).sort((a, b) => b.depth - a.depth);
+    const [best] = same.map(({ contents }) => findDeepestMatch(contents, path)).sort((a, b) => b.depth - a.depth);
     return best ? counter.linePos(best.start).line : null;
   };
 }
 
 /** Parses the text only when the first line is requested, and again if the result was garbage collected. */
-export function lazyLineFinder(text: string): LineFinder {
+export function createLazyLineFinder(text: string): LineFinder {
   let known: WeakRef<LineFinder> | null = null;
   return (...field) => {
     const find = known?.deref() ?? createLineFinder(text);

@@ -6,16 +6,16 @@ import { sanitizeText } from '../../text/sanitize.ts';
 const maxQuoteLayers = 3;
 
 /** This matches the start of a quoted or block scalar. A configuration starts with a key or a comment. */
-const quoteMark = /^\s*["'|>]/;
+const quotedScalarPattern = /^\s*["'|>]/;
 
 /**
  * Returns a machine configuration's spec as Talos stores it. talosctl up to 1.11 quotes the configuration of Talos 1.12
  * and newer a second time.
  * @throws Error if the quotes are broken
  */
-export function unquoted(spec: unknown): unknown {
+export function unquoteConfigSpec(spec: unknown): unknown {
   let text = spec;
-  for (let layer = 0; layer < maxQuoteLayers && typeof text === 'string' && quoteMark.test(text); layer++) {
+  for (let layer = 0; layer < maxQuoteLayers && typeof text === 'string' && quotedScalarPattern.test(text); layer++) {
     text = YAML.parse(text, { logLevel: 'silent', prettyErrors: false });
   }
   return text;
@@ -25,7 +25,7 @@ export function unquoted(spec: unknown): unknown {
 const maxConfigLength = 2_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
-const options = {
+const yamlParseOptions = {
   logLevel: 'silent',
   prettyErrors: false,
   uniqueKeys: false,
@@ -38,13 +38,15 @@ const toSanitizedLines = (text: string): readonly string[] => sanitizeText(text)
 /** Returns null if the text is not valid YAML, is only a string, or uses too many aliases. */
 export function withoutConfigurationSecrets(text: string): string | null {
   try {
-    const documents = YAML.parseAllDocuments(text, options);
+    const documents = YAML.parseAllDocuments(text, yamlParseOptions);
     if (documents.some(({ errors, warnings }) => errors.length + warnings.length > 0)) return null;
     const values: readonly unknown[] = documents.map((one) => one.toJS({ maxAliasCount: 100 }));
     // Secrets cannot be located in a plain string, so all of it would be shown.
     if (values.some((one) => typeof one === 'string')) return null;
     return values
-      .map((one) => YAML.stringify(withoutSecrets(one), { ...options, lineWidth: 0, aliasDuplicateObjects: false }))
+      .map((one) =>
+        YAML.stringify(withoutSecrets(one), { ...yamlParseOptions, lineWidth: 0, aliasDuplicateObjects: false }),
+      )
       .join('---\n');
   } catch {
     // The YAML is nested too deeply, or its aliases expand too far.
@@ -56,14 +58,15 @@ export function withoutConfigurationSecrets(text: string): string | null {
  * Parses `get machineconfig v1alpha1 -o yaml`. The spec is a string with all documents, or in older versions the
  * mapping itself. @throws Error that does not quote the configuration
  */
-export function readConfigurationText(stdout: string): ConfigurationText {
+export function parseConfigurationText(stdout: string): ConfigurationText {
   if (stdout.length > maxConfigLength) return { whole: toSanitizedLines(stdout), hidden: null };
-  const [first] = YAML.parseAllDocuments(stdout, options);
+  const [first] = YAML.parseAllDocuments(stdout, yamlParseOptions);
   if (!first || first.errors.length > 0) throw new Error('no YAML');
   const resource: unknown = first.toJS({ maxAliasCount: 100 });
-  const spec = typeof resource === 'object' && resource !== null && 'spec' in resource ? unquoted(resource.spec) : null;
+  const spec =
+    typeof resource === 'object' && resource !== null && 'spec' in resource ? unquoteConfigSpec(resource.spec) : null;
   if (spec === null || spec === undefined) throw new Error('no machine configuration');
-  const text = typeof spec === 'string' ? spec : YAML.stringify(spec, { ...options, lineWidth: 0 });
+  const text = typeof spec === 'string' ? spec : YAML.stringify(spec, { ...yamlParseOptions, lineWidth: 0 });
   const hidden = withoutConfigurationSecrets(text);
   return { whole: toSanitizedLines(text), hidden: hidden === null ? null : toSanitizedLines(hidden) };
 }

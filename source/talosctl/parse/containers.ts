@@ -4,9 +4,9 @@ import { isUsableName } from '../../domain/logs/source.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { Container, ContainerUse, ImageName, StaticPod } from '../../domain/tabs/containers.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { readSize } from './etcd.ts';
-import { messageText, type ResourceReader, text } from './resources.ts';
-import type { Row } from './table.ts';
+import { parseHumanSize } from './etcd.ts';
+import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
+import type { TalosctlRow } from './table.ts';
 
 /** Identifies a Kubernetes container, as `containers -k` lists it. */
 export interface ContainerName {
@@ -18,17 +18,17 @@ export interface ContainerName {
 }
 
 /** talosctl lists each container below its pod's sandbox, with this prefix. */
-const branch = /^└─ /;
+const treePrefixPattern = /^└─ /;
 
 /**
  * Parses a row of `containers -k`, or returns null for an invalid row. It returns `no container` for a sandbox, which
  * has no log, and for an unprintable ID, which would be displayed differently from what talosctl needs.
  */
-export function readContainer(row: Row): ContainerName | 'no container' | null {
+export function parseContainerName(row: TalosctlRow): ContainerName | 'no container' | null {
   const { ID, STATUS } = row;
   if (ID === undefined || STATUS === undefined) return null;
-  if (!branch.test(ID)) return 'no container';
-  const id = ID.replace(branch, '');
+  if (!treePrefixPattern.test(ID)) return 'no container';
+  const id = ID.replace(treePrefixPattern, '');
   if (!isUsableName(id)) return 'no container';
   return { id, name: sanitizeLine(id), isRunning: STATUS === 'CONTAINER_RUNNING' };
 }
@@ -37,16 +37,16 @@ const bytesPerMegabyte = 1_000_000;
 const nanosecondsPerSecond = 1_000_000_000;
 
 /** Parses a row of `talosctl containers [-k]`, or returns null for an invalid row. */
-export function readContainerRow(row: Row): Container | null {
+export function parseContainerRow(row: TalosctlRow): Container | null {
   const { NAMESPACE, ID, IMAGE, PID, STATUS } = row;
   if (ID === undefined || STATUS === undefined || ID === '' || STATUS === '') return null;
-  const id = ID.replace(branch, '');
+  const id = ID.replace(treePrefixPattern, '');
   const pid = Number(PID);
   return {
     namespace: sanitizeLine(NAMESPACE ?? ''),
     id,
     name: sanitizeLine(id),
-    isInPod: branch.test(ID),
+    isInPod: treePrefixPattern.test(ID),
     image: sanitizeLine(IMAGE ?? ''),
     pid: Number.isInteger(pid) && pid > 0 ? pid : null,
     status: sanitizeLine(STATUS),
@@ -54,68 +54,68 @@ export function readContainerRow(row: Row): Container | null {
 }
 
 /** Parses a row of `talosctl stats [-k]`. MEMORY(MB) has two decimals, and CPU is in nanoseconds. */
-export function readContainerUse(row: Row): ContainerUse | null {
+export function parseContainerStatsRow(row: TalosctlRow): ContainerUse | null {
   const { ID } = row;
   const memory = Number(row['MEMORY(MB)'] || Number.NaN);
   const cpu = Number(row.CPU || Number.NaN);
   if (ID === undefined || ID === '' || !(memory >= 0) || !(cpu >= 0)) return null;
   return {
-    id: ID.replace(branch, ''),
+    id: ID.replace(treePrefixPattern, ''),
     memoryBytes: Math.round(memory * bytesPerMegabyte),
     cpuSeconds: cpu / nanosecondsPerSecond,
   };
 }
 
-const condition = z.object({
-  type: text,
+const podConditionSchema = z.object({
+  type: textSchema,
   status: z.string(),
-  reason: text.optional(),
-  message: messageText.optional(),
+  reason: textSchema.optional(),
+  message: messageSchema.optional(),
   lastTransitionTime: z.string().nullish(),
 });
-const containerState = z.object({
-  waiting: z.object({ reason: text.optional(), message: messageText.optional() }).nullish(),
+const containerStateSchema = z.object({
+  waiting: z.object({ reason: textSchema.optional(), message: messageSchema.optional() }).nullish(),
   running: z.object({ startedAt: z.string().nullish() }).nullish(),
   terminated: z
     .object({
-      containerID: text.optional(),
+      containerID: textSchema.optional(),
       exitCode: z.number(),
-      reason: text.optional(),
-      message: messageText.optional(),
+      reason: textSchema.optional(),
+      message: messageSchema.optional(),
       startedAt: z.string().nullish(),
       finishedAt: z.string().nullish(),
     })
     .nullish(),
 });
-const containerStatus = z.object({
-  containerID: text.optional(),
+const containerStatusSchema = z.object({
+  containerID: textSchema.optional(),
   restartCount: z.number().optional(),
-  image: text.optional(),
-  state: containerState.nullish(),
-  lastState: containerState.nullish(),
+  image: textSchema.optional(),
+  state: containerStateSchema.nullish(),
+  lastState: containerStateSchema.nullish(),
 });
 /** These are the fields that we use of the kubelet's v1.PodStatus (Talos's StaticPodStatusController). */
-const podStatus = z.object({
-  phase: text.optional(),
-  conditions: z.array(condition).nullish(),
-  containerStatuses: z.array(containerStatus).nullish(),
+const podStatusSchema = z.object({
+  phase: textSchema.optional(),
+  conditions: z.array(podConditionSchema).nullish(),
+  containerStatuses: z.array(containerStatusSchema).nullish(),
 });
 
-function unmetText({ type, reason, message }: z.infer<typeof condition>): string {
+function describeUnmetCondition({ type, reason, message }: z.infer<typeof podConditionSchema>): string {
   const detail = [reason, message].filter(Boolean).join(': ');
   return detail === '' ? `not ${type}` : `not ${type}: ${detail}`;
 }
 
 export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { phase, conditions, containerStatuses } = podStatus.parse(spec);
+    const { phase, conditions, containerStatuses } = podStatusSchema.parse(spec);
     const ready = conditions?.find(({ type }) => type === 'Ready');
     return {
       id: sanitizeLine(String(metadata.id)),
       phase: phase ?? null,
       isReady: ready ? ready.status === 'True' : null,
       changedAt: parseTimestamp(ready?.lastTransitionTime),
-      unmet: (conditions ?? []).filter(({ status }) => status !== 'True').map(unmetText),
+      unmet: (conditions ?? []).filter(({ status }) => status !== 'True').map(describeUnmetCondition),
       restarts: containerStatuses?.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0) ?? null,
       images: (containerStatuses ?? []).flatMap(({ image }) => image ?? []),
       ...summarizeContainerStates(containerStatuses ?? []),
@@ -123,14 +123,14 @@ export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) 
   });
 
 /** Parses a row of `talosctl image list`. The LABELS column was added in talosctl 1.13. */
-export function readImage(row: Row): ImageName | null {
+export function parseImageRow(row: TalosctlRow): ImageName | null {
   const name = sanitizeLine(row.IMAGE ?? '');
   if (name === '') return null;
   const createdAt = Date.parse(row.CREATED ?? '');
   return {
     name,
     digest: sanitizeLine(row.DIGEST ?? ''),
-    bytes: readSize(row.SIZE ?? ''),
+    bytes: parseHumanSize(row.SIZE ?? ''),
     // Go's zero time, in the year 1, means that the creation time is unknown.
     createdAt: createdAt > 0 ? createdAt : null,
     labels: sanitizeLine(row.LABELS ?? '') || null,

@@ -4,36 +4,36 @@ import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/dis
 import type { Mount } from '../../domain/file-systems.ts';
 import type { EphemeralRoom, OwnVolume, Room } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { readSize } from './etcd.ts';
-import { messageText, type ResourceReader, text } from './resources.ts';
-import type { Row } from './table.ts';
+import { parseHumanSize } from './etcd.ts';
+import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
+import type { TalosctlRow } from './table.ts';
 
-const optional = z
+const optionalTextSchema = z
   .string()
   .nullish()
   .transform((value) => (value ? sanitizeLine(value) : null));
-const optionalMessage = messageText.nullish().transform((value) => value || null);
-const size = z.number().nonnegative().nullish();
+const optionalMessageSchema = messageSchema.nullish().transform((value) => value || null);
+const sizeSchema = z.number().nonnegative().nullish();
 
-const diskSpec = z.object({
-  dev_path: text,
-  model: optional,
-  serial: optional,
-  wwid: optional,
-  bus_path: optional,
-  transport: optional,
-  size,
+const diskSchema = z.object({
+  dev_path: textSchema,
+  model: optionalTextSchema,
+  serial: optionalTextSchema,
+  wwid: optionalTextSchema,
+  bus_path: optionalTextSchema,
+  transport: optionalTextSchema,
+  size: sizeSchema,
   readonly: z.boolean().nullish(),
   cdrom: z.boolean().nullish(),
   rotational: z.boolean().nullish(),
   // See pkg/machinery/resources/block/disk.go in Talos.
-  secondary_disks: z.array(text).nullish(),
+  secondary_disks: z.array(textSchema).nullish(),
 });
 
 /** Reads `get disks` (Talos 1.8 and newer). */
 export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const told = diskSpec.parse(spec);
+    const told = diskSchema.parse(spec);
     return {
       id: sanitizeLine(String(metadata.id)),
       path: told.dev_path,
@@ -52,24 +52,24 @@ export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
   });
 
 /** An invalid number becomes null, so that it cannot hide the fact that a disk is failing. */
-const figure = size.catch(null);
+const lenientNumberSchema = sizeSchema.catch(null);
 
 // Talos omits fields that are 0. The fields are from pkg/machinery/resources/block/smart_status.go.
-const healthSpec = z.object({
+const smartStatusSchema = z.object({
   // The name of this field differs between the beta versions.
-  device_type: optional,
-  dev_type: optional,
+  device_type: optionalTextSchema,
+  dev_type: optionalTextSchema,
   healthy: z.boolean(),
-  message: optionalMessage,
-  temperature: figure,
-  power_on_hours: figure,
-  percent_used: figure,
+  message: optionalMessageSchema,
+  temperature: lenientNumberSchema,
+  power_on_hours: lenientNumberSchema,
+  percent_used: lenientNumberSchema,
 });
 
 /** Reads `get smartstatuses` (Talos 1.15 and newer). */
 export const readDiskHealth: ResourceReader<readonly DiskHealth[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) => {
-    const { data: told } = healthSpec.safeParse(spec);
+    const { data: told } = smartStatusSchema.safeParse(spec);
     // An invalid entry is skipped, so that only this disk's health is unknown.
     if (!told) return [];
     return {
@@ -84,20 +84,20 @@ export const readDiskHealth: ResourceReader<readonly DiskHealth[]> = (resources)
 
 /** Reads the disk ID from `get systemdisk` (Talos 1.8 and newer), or null if Talos is not installed. */
 export const readSystemDisk: ResourceReader<string | null> = ([resource]) =>
-  resource ? z.object({ diskID: text }).parse(resource.spec).diskID : null;
+  resource ? z.object({ diskID: textSchema }).parse(resource.spec).diskID : null;
 
-const partitionSpec = z.object({
-  dev_path: text,
-  parent_dev_path: optional,
-  partition_label: optional,
-  name: optional,
-  size,
+const partitionSchema = z.object({
+  dev_path: textSchema,
+  parent_dev_path: optionalTextSchema,
+  partition_label: optionalTextSchema,
+  name: optionalTextSchema,
+  size: sizeSchema,
 });
 
 /** Reads `get discoveredvolumes` (Talos 1.8 and newer): partitions and whole disks, with their content. */
 export const readPartitions: ResourceReader<readonly Partition[]> = (resources) =>
   resources.map(({ spec }) => {
-    const told = partitionSpec.parse(spec);
+    const told = partitionSchema.parse(spec);
     return {
       path: told.dev_path,
       parent: told.parent_dev_path,
@@ -107,20 +107,20 @@ export const readPartitions: ResourceReader<readonly Partition[]> = (resources) 
     };
   });
 
-const volumeSpec = z.object({
-  phase: text,
-  type: optional,
-  location: optional,
-  mountLocation: optional,
-  size,
-  encryptionProvider: optional,
-  errorMessage: optionalMessage,
+const volumeSchema = z.object({
+  phase: textSchema,
+  type: optionalTextSchema,
+  location: optionalTextSchema,
+  mountLocation: optionalTextSchema,
+  size: sizeSchema,
+  encryptionProvider: optionalTextSchema,
+  errorMessage: optionalMessageSchema,
 });
 
 /** Reads `get volumestatus` (Talos 1.8 and newer). Directories and symbolic links have no location. */
 export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const told = volumeSpec.parse(spec);
+    const told = volumeSchema.parse(spec);
     return {
       name: sanitizeLine(String(metadata.id)),
       phase: told.phase,
@@ -152,7 +152,7 @@ export interface DiskTable {
 }
 
 /** Parses a row of `talosctl disks` (before 1.9), or returns null for an invalid row. */
-export function readDiskRow(row: Row): DiskRow | null {
+export function parseDiskRow(row: TalosctlRow): DiskRow | null {
   const path = sanitizeLine(row.DEV ?? '');
   if (!path.startsWith('/dev/')) return null;
   const type = parseOptionalCell(row.TYPE)?.toLowerCase() ?? null;
@@ -164,7 +164,7 @@ export function readDiskRow(row: Row): DiskRow | null {
       serial: parseOptionalCell(row.SERIAL),
       wwid: parseOptionalCell(row.WWID),
       busPath: parseOptionalCell(row.BUS_PATH),
-      bytes: readSize(row.SIZE ?? ''),
+      bytes: parseHumanSize(row.SIZE ?? ''),
       transport: type === 'unknown' ? null : type,
       rotational: null,
       readOnly: row.READ_ONLY === '*',
@@ -175,33 +175,33 @@ export function readDiskRow(row: Row): DiskRow | null {
 }
 
 /** The table counts in 10⁹ bytes, to two decimals (cmd/talosctl/cmd/talos/mounts.go). */
-const gigabyte = 1e9;
+const bytesPerGigabyte = 1e9;
 
-function number(cell: string | undefined, pattern: RegExp): number | null {
+function parseNumberCell(cell: string | undefined, pattern: RegExp): number | null {
   const digits = pattern.exec(cell ?? '')?.[1];
   return digits === undefined ? null : Number(digits);
 }
 
-function bytes(cell: string | undefined): number | null {
-  const gigabytes = number(cell, /^(\d+\.\d+)$/);
-  return gigabytes === null ? null : Math.round(gigabytes * gigabyte);
+function parseGigabytesCell(cell: string | undefined): number | null {
+  const gigabytes = parseNumberCell(cell, /^(\d+\.\d+)$/);
+  return gigabytes === null ? null : Math.round(gigabytes * bytesPerGigabyte);
 }
 
 /** Parses a row of `talosctl mounts`, or returns null for an invalid row. */
-export function readMount(row: Row): Mount | null {
-  const place = sanitizeLine(row['MOUNTED ON'] ?? '');
-  if (place === '') return null;
+export function parseMountRow(row: TalosctlRow): Mount | null {
+  const mountPoint = sanitizeLine(row['MOUNTED ON'] ?? '');
+  if (mountPoint === '') return null;
   return {
     device: sanitizeLine(row.FILESYSTEM ?? ''),
-    place,
-    totalBytes: bytes(row['SIZE(GB)']),
-    availableBytes: bytes(row['AVAILABLE(GB)']),
-    usedPercent: number(row['PERCENT USED'], /^(\d+(?:\.\d+)?)%$/),
+    place: mountPoint,
+    totalBytes: parseGigabytesCell(row['SIZE(GB)']),
+    availableBytes: parseGigabytesCell(row['AVAILABLE(GB)']),
+    usedPercent: parseNumberCell(row['PERCENT USED'], /^(\d+(?:\.\d+)?)%$/),
   };
 }
 
 /** The mount points are from pkg/machinery/constants in Talos. */
-const ownVolumes: Readonly<Record<string, OwnVolume>> = {
+const volumesByMountPoint: Readonly<Record<string, OwnVolume>> = {
   '/var/lib/etcd': 'ETCD',
   '/var/lib/containerd': 'CRI',
   '/var/lib/kubelet': 'KUBELET',
@@ -209,8 +209,8 @@ const ownVolumes: Readonly<Record<string, OwnVolume>> = {
 };
 
 /** @throws Error if the mount's sizes are unknown */
-function getMountSpace({ place, totalBytes, availableBytes }: Mount): Room {
-  if (totalBytes === null || availableBytes === null) throw new Error(`the size of ${place}`);
+function getMountSpace({ place: mountPoint, totalBytes, availableBytes }: Mount): Room {
+  if (totalBytes === null || availableBytes === null) throw new Error(`the size of ${mountPoint}`);
   return { totalBytes, availableBytes };
 }
 
@@ -219,10 +219,10 @@ function getMountSpace({ place, totalBytes, availableBytes }: Mount): Room {
  * @throws Error if the sizes cannot be read
  */
 export function findEphemeralSpace(mounts: readonly Mount[]): EphemeralRoom | null {
-  const mount = mounts.find(({ place }) => place === '/var');
+  const mount = mounts.find(({ place: mountPoint }) => mountPoint === '/var');
   if (!mount) return null;
   const volumes = mounts.flatMap((one) => {
-    const name = ownVolumes[one.place];
+    const name = volumesByMountPoint[one.place];
     // A directory of EPHEMERAL that is mounted a second time has no space of its own.
     return name && one.device !== mount.device ? [{ name, ...getMountSpace(one) }] : [];
   });

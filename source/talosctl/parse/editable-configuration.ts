@@ -1,14 +1,14 @@
 import * as YAML from 'yaml';
 import { isFields } from '../../domain/fields.ts';
 import { hiddenMark, withoutSecrets } from '../../domain/tabs/secrets.ts';
-import { type ConfigurationParseError, readDocuments, yamlOptions } from './configuration-documents.ts';
+import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import {
-  applyEdits,
+  applyTextEdits,
+  findSecretsInComments,
   formatPlaceholder,
   type HiddenValue,
+  isPlaceholderLike,
   type PlaceholderSecrets,
-  resemblesPlaceholder,
-  secretComments,
   type TextEdit,
 } from './secret-placeholders.ts';
 
@@ -21,25 +21,25 @@ export interface EditableConfiguration {
 const maxPathSegmentLength = 60;
 
 /** Converts line endings to those that YAML reads, and removes a byte order mark. */
-export const withPlainLines = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+export const normalizeLineEndings = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 
-const nameIn = (value: unknown): string | null =>
+const getVisibleName = (value: unknown): string | null =>
   isFields(value) && typeof value.name === 'string' && !value.name.includes(hiddenMark) ? value.name : null;
 
 /** A value may be shown if redaction left it unchanged and it does not look like a placeholder. */
-const isSame = (value: unknown, shown: unknown): boolean =>
-  Object.is(value, shown) && !resemblesPlaceholder(String(value));
+const isSafeToShow = (value: unknown, redacted: unknown): boolean =>
+  Object.is(value, redacted) && !isPlaceholderLike(String(value));
 
 /** Collects the secrets of a text under unique names, along with the edits that hide them. */
-function createCollector(text: string) {
+function createSecretCollector(text: string) {
   const secrets = new Map<string, HiddenValue>();
   const edits = new Map<number, TextEdit>();
 
   function placeholderFor(path: readonly string[], hidden: HiddenValue): string {
     const steps = path.map((step) => step.replace(/[^\w./-]+/g, '-').slice(0, maxPathSegmentLength));
-    const wanted = steps.join('.');
-    let name = wanted;
-    for (let count = 2; secrets.has(name); count++) name = `${wanted}-${count}`;
+    const baseName = steps.join('.');
+    let name = baseName;
+    for (let count = 2; secrets.has(name); count++) name = `${baseName}-${count}`;
     secrets.set(name, hidden);
     return formatPlaceholder(name);
   }
@@ -59,7 +59,7 @@ function createCollector(text: string) {
   }
 
   /** `redacted` is the value with its secret parts hidden. */
-  function hide(scalar: YAML.Scalar, shown: unknown, path: readonly string[]): void {
+  function hide(scalar: YAML.Scalar, redacted: unknown, path: readonly string[]): void {
     const [start, end] = scalar.range ?? [0, 0];
     if (start === end) return;
     const { value, type } = scalar;
@@ -68,7 +68,7 @@ function createCollector(text: string) {
     const source = text.slice(start, end);
     const rest = source.endsWith('\n') ? '\n' : '';
     // In NAME=value, the variable's name may be shown.
-    const name = typeof shown === 'string' ? shown.replace(hiddenMark, '') : '';
+    const name = typeof redacted === 'string' ? redacted.replace(hiddenMark, '') : '';
     if (/^\w+=$/.test(name) && typeof value === 'string' && value.startsWith(name)) {
       const hidden = { value: value.slice(name.length), source: null };
       replace(start, end, () => `${name}${placeholderFor([...path.slice(0, -1), name.slice(0, -1)], hidden)}${rest}`);
@@ -81,15 +81,20 @@ function createCollector(text: string) {
   return { secrets, edits, placeholderFor, hide };
 }
 
-type Collector = ReturnType<typeof createCollector>;
+type SecretCollector = ReturnType<typeof createSecretCollector>;
 
 /** Hides each value of a document that differs from `redacted`, its version without secrets. */
-function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[], { hide }: Collector): void {
-  function walkField({ key, value }: YAML.Pair, there: unknown, path: readonly string[]): void {
+function hideDocumentSecrets(
+  document: YAML.Document,
+  redacted: unknown,
+  kind: readonly string[],
+  { hide }: SecretCollector,
+): void {
+  function walkField({ key, value }: YAML.Pair, counterpart: unknown, path: readonly string[]): void {
     const name = YAML.isScalar(key) ? String(key.value ?? '') : null;
-    const isKnown = name !== null && isFields(there) && Object.hasOwn(there, name);
-    if (isKnown && !resemblesPlaceholder(name)) {
-      walk(value, there[name], [...path, name]);
+    const isKnown = name !== null && isFields(counterpart) && Object.hasOwn(counterpart, name);
+    if (isKnown && !isPlaceholderLike(name)) {
+      walk(value, counterpart[name], [...path, name]);
       return;
     }
     // The field's name is itself a secret.
@@ -97,43 +102,48 @@ function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[]
     walk(value, undefined, [...path, 'value']);
   }
 
-  function walk(node: unknown, there: unknown, path: readonly string[]): void {
-    if (YAML.isAlias(node)) walk(node.resolve(document), there, path);
-    if (YAML.isMap(node)) for (const pair of node.items) walkField(pair, there, path);
+  function walk(node: unknown, counterpart: unknown, path: readonly string[]): void {
+    if (YAML.isAlias(node)) walk(node.resolve(document), counterpart, path);
+    if (YAML.isMap(node)) for (const pair of node.items) walkField(pair, counterpart, path);
     if (YAML.isSeq(node)) {
-      const list = Array.isArray(there) ? there : [];
+      const list = Array.isArray(counterpart) ? counterpart : [];
       node.items.forEach((item, at) => {
-        walk(item, list[at], [...path, nameIn(list[at]) ?? String(at)]);
+        walk(item, list[at], [...path, getVisibleName(list[at]) ?? String(at)]);
       });
     }
-    if (YAML.isScalar(node) && !isSame(node.value, there)) hide(node, there, path);
+    if (YAML.isScalar(node) && !isSafeToShow(node.value, counterpart)) hide(node, counterpart, path);
   }
 
-  walk(document.contents, shown, kind);
+  walk(document.contents, redacted, kind);
 }
 
 /**
  * Prepares a node's configuration for editing. Everything that is hidden on screen becomes a placeholder, even in
  * comments. `withSecrets` puts the values back.
  */
-export function editable(whole: string): EditableConfiguration | ConfigurationParseError {
-  const text = withPlainLines(whole);
-  const read = readDocuments(text);
+export function toEditableConfiguration(whole: string): EditableConfiguration | ConfigurationParseError {
+  const text = normalizeLineEndings(whole);
+  const read = parseConfigDocuments(text);
   if ('reason' in read) return read;
-  const collector = createCollector(text);
+  const collector = createSecretCollector(text);
   try {
-    for (const document of YAML.parseAllDocuments(text, yamlOptions)) {
-      const shown = withoutSecrets(document.toJS({ maxAliasCount: 100 }));
-      const kind = isFields(shown) && typeof shown.kind === 'string' ? shown.kind : null;
-      hideIn(document, shown, kind === null ? [] : [kind, nameIn(shown) ?? ''].filter(Boolean), collector);
+    for (const document of YAML.parseAllDocuments(text, configYamlOptions)) {
+      const redacted = withoutSecrets(document.toJS({ maxAliasCount: 100 }));
+      const kind = isFields(redacted) && typeof redacted.kind === 'string' ? redacted.kind : null;
+      hideDocumentSecrets(
+        document,
+        redacted,
+        kind === null ? [] : [kind, getVisibleName(redacted) ?? ''].filter(Boolean),
+        collector,
+      );
     }
   } catch {
     return { reason: 'recursive aliases', line: null };
   }
   const { secrets, edits, placeholderFor } = collector;
-  const comments = secretComments(text, [...secrets.values()]).map(({ start, end }) => {
+  const comments = findSecretsInComments(text, [...secrets.values()]).map(({ start, end }) => {
     const source = text.slice(start, end);
     return { start, end, text: placeholderFor(['comment'], { value: source, source }) };
   });
-  return { text: applyEdits(text, [...edits.values(), ...comments]).text, secrets };
+  return { text: applyTextEdits(text, [...edits.values(), ...comments]).text, secrets };
 }

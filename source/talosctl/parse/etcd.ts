@@ -2,15 +2,15 @@ import { isIP } from 'node:net';
 import type { EtcdMember } from '../../domain/etcd.ts';
 import type { EtcdStatus } from '../../domain/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import type { Row } from './table.ts';
+import type { TalosctlRow } from './table.ts';
 
-const hexId = /^[0-9a-f]{1,16}$/;
+const hexIdPattern = /^[0-9a-f]{1,16}$/;
 const alarmPattern = /(?:memberID:(\d+) )?\balarm:([A-Z]+)\s*/g;
-const noId = /^0+$/;
-const isFlag = (cell: string | undefined): boolean => cell === 'true' || cell === 'false';
+const zeroIdPattern = /^0+$/;
+const isBooleanCell = (cell: string | undefined): boolean => cell === 'true' || cell === 'false';
 
 /** Formats a member ID as talosctl prints it, with sixteen lower-case hexadecimal digits. */
-export function normalizeId(id: string): string {
+export function normalizeMemberId(id: string): string {
   return id.toLowerCase().padStart(16, '0');
 }
 
@@ -19,9 +19,9 @@ export function normalizeId(id: string): string {
  * alarms of others, so each alarm names its member (status handler of etcd 3.5 and 3.6). The member ID 0 is omitted
  * from the text; see `isOfNoMember`.
  */
-export function readErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'errors'> {
+export function parseErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'errors'> {
   const alarms = [...cell.matchAll(alarmPattern)].map((match) => ({
-    memberId: normalizeId(BigInt(match[1] ?? '0').toString(16)),
+    memberId: normalizeMemberId(BigInt(match[1] ?? '0').toString(16)),
     alarm: match[2] ?? '',
   }));
   const rest = sanitizeMessage(cell.replace(alarmPattern, '')).replace(/^[,; ]+|[,; ]+$/g, '');
@@ -29,65 +29,69 @@ export function readErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'error
 }
 
 /** These are powers of 1000, named as in go-humanize. */
-const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
+const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
 
 /** Parses a size such as "59 MB" or "5.9 kB" into bytes. Returns null for anything else. */
-export function readSize(cell: string): number | null {
+export function parseHumanSize(cell: string): number | null {
   const [, amount, unit] = /^(\d+(?:\.\d+)?) ([kMGTPE]?B)$/.exec(cell) ?? [];
   if (amount === undefined || unit === undefined) return null;
-  return Math.round(Number(amount) * 1000 ** units.indexOf(unit));
+  return Math.round(Number(amount) * 1000 ** sizeUnits.indexOf(unit));
 }
 
 /**
  * Parses "59 MB" and "21 MB (36.16%)". The bytes in use are computed from the percentage, because it has two more
  * digits than the rounded sizes. For an empty database, the percentage is NaN.
  */
-function readSizes(row: Row): Pick<EtcdStatus, 'dbBytes' | 'inUseBytes'> {
-  const dbBytes = readSize(row['DB SIZE'] ?? '');
+function parseDatabaseSizes(row: TalosctlRow): Pick<EtcdStatus, 'dbBytes' | 'inUseBytes'> {
+  const dbBytes = parseHumanSize(row['DB SIZE'] ?? '');
   const [, amount = '', share] = /^([^(]*?)(?: \((?:(\d+(?:\.\d+)?)|NaN)%\))?$/.exec(row['IN USE'] ?? '') ?? [];
   const exact = dbBytes !== null && share !== undefined ? Math.round((dbBytes * Number(share)) / 100) : null;
-  return { dbBytes, inUseBytes: exact ?? readSize(amount) };
+  return { dbBytes, inUseBytes: exact ?? parseHumanSize(amount) };
 }
 
-function readCount(cell: string | undefined): number | null {
+function parseCountCell(cell: string | undefined): number | null {
   return cell !== undefined && /^\d{1,15}$/.test(cell) ? Number(cell) : null;
 }
 
-function readVersionCell(cell: string | undefined): string | null {
+function parseVersionCell(cell: string | undefined): string | null {
   return sanitizeLine(cell ?? '') || null;
 }
 
 /** Parses a row of `talosctl etcd status`, or returns null for an invalid row. */
-export function readEtcdStatus(row: Row): EtcdStatus | null {
+export function parseEtcdStatusRow(row: TalosctlRow): EtcdStatus | null {
   const memberId = row.MEMBER ?? '';
   const leader = row.LEADER ?? '';
   const raftTerm = Number(row['RAFT TERM']);
   const raftAppliedIndex = Number(row['RAFT APPLIED INDEX']);
-  if (!hexId.test(memberId) || !hexId.test(leader) || !Number.isSafeInteger(raftTerm + raftAppliedIndex)) {
+  if (
+    !hexIdPattern.test(memberId) ||
+    !hexIdPattern.test(leader) ||
+    !Number.isSafeInteger(raftTerm + raftAppliedIndex)
+  ) {
     return null;
   }
   // Without these columns, the member would look like a voter without alarms.
-  if (!isFlag(row.LEARNER) || row.ERRORS === undefined) return null;
+  if (!isBooleanCell(row.LEARNER) || row.ERRORS === undefined) return null;
   return {
-    memberId: normalizeId(memberId),
-    leaderId: noId.test(leader) ? null : normalizeId(leader),
+    memberId: normalizeMemberId(memberId),
+    leaderId: zeroIdPattern.test(leader) ? null : normalizeMemberId(leader),
     learner: row.LEARNER === 'true',
     raftTerm,
-    raftIndex: readCount(row['RAFT INDEX']),
+    raftIndex: parseCountCell(row['RAFT INDEX']),
     raftAppliedIndex,
-    ...readSizes(row),
-    protocolVersion: readVersionCell(row.PROTOCOL),
-    storageVersion: readVersionCell(row.STORAGE),
-    ...readErrorsCell(row.ERRORS),
+    ...parseDatabaseSizes(row),
+    protocolVersion: parseVersionCell(row.PROTOCOL),
+    storageVersion: parseVersionCell(row.STORAGE),
+    ...parseErrorsCell(row.ERRORS),
   };
 }
 
 /** Parses a row of `talosctl etcd members`, or returns null if invalid. An unstarted member has no name. */
-export function readEtcdMember(row: Row): EtcdMember | null {
+export function parseEtcdMemberRow(row: TalosctlRow): EtcdMember | null {
   const id = row.ID ?? '';
-  if (!hexId.test(id) || !isFlag(row.LEARNER)) return null;
+  if (!hexIdPattern.test(id) || !isBooleanCell(row.LEARNER)) return null;
   return {
-    id: normalizeId(id),
+    id: normalizeMemberId(id),
     hostname: sanitizeLine(row.HOSTNAME ?? ''),
     hosts: parseUrlHosts(row['PEER URLS']),
     clientHosts: parseUrlHosts(row['CLIENT URLS']),
@@ -98,12 +102,12 @@ export function readEtcdMember(row: Row): EtcdMember | null {
 function parseUrlHosts(urls = ''): readonly string[] {
   return urls
     .split(',')
-    .map(hostOfUrl)
+    .map(parseSafeHost)
     .filter((host) => host !== null);
 }
 
 /** Only an IP address or a plain name is accepted, because the host may be passed to talosctl's `-n`. */
-function hostOfUrl(url: string): string | null {
+function parseSafeHost(url: string): string | null {
   if (!URL.canParse(url)) return null;
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
   return isIP(host) !== 0 || /^[a-z0-9][a-z0-9.-]*$/.test(host) ? host : null;

@@ -20,37 +20,37 @@ interface PrintedEvent extends NodeEvent {
 }
 
 /** Reassembles the output of `talosctl events`, which prints each event on two lines. */
-interface EventReader {
+interface EventLineParser {
   /** Returns the events that these lines complete, ignoring all other lines. */
   push(lines: readonly string[]): readonly PrintedEvent[];
 }
 
 /** The first 7 base32hex characters of an ID hold its four timestamp bytes, plus 3 bits of the fifth byte. */
-const timeLetters = 7;
-const spareBits = 3;
+const idTimestampLength = 7;
+const idTimestampExtraBits = 3;
 
 /** An ID (rs/xid) starts with the send time in whole seconds. This returns it in ms since the epoch. */
-export function eventTime(id: string): number {
-  return Math.floor(Number.parseInt(id.slice(0, timeLetters), 32) / 2 ** spareBits) * 1000;
+export function parseEventTime(id: string): number {
+  return Math.floor(Number.parseInt(id.slice(0, idTimestampLength), 32) / 2 ** idTimestampExtraBits) * 1000;
 }
 
 /** This matches an optional node, the ID, a type like `talos/runtime/machine.ServiceStateEvent`, and an actor. */
-const firstLine = /^(?:(\S+) +)?([0-9a-v]{20}) +talos\/runtime\/\w+\.(\w+)(?: +\S+)? *$/;
+const eventFirstLinePattern = /^(?:(\S+) +)?([0-9a-v]{20}) +talos\/runtime\/\w+\.(\w+)(?: +\S+)? *$/;
 /** This matches an indented subject and message, such as "kubelet" and "RUNNING: Health check successful". */
 const eventSecondLinePattern = /^ +(\S+)(?: {2,}(.*))?$/;
 
-export function createEventReader(): EventReader {
-  let begun: Pick<PrintedEvent, 'node' | 'id' | 'kind'> | null = null;
+export function createEventLineParser(): EventLineParser {
+  let pending: Pick<PrintedEvent, 'node' | 'id' | 'kind'> | null = null;
 
   function read(line: string): PrintedEvent | null {
-    const first = firstLine.exec(line);
+    const first = eventFirstLinePattern.exec(line);
     if (first) {
-      begun = { node: first[1] ?? null, id: first[2] ?? '', kind: first[3] ?? '' };
+      pending = { node: first[1] ?? null, id: first[2] ?? '', kind: first[3] ?? '' };
       return null;
     }
-    const event = begun;
+    const event = pending;
     const second = eventSecondLinePattern.exec(line);
-    begun = null;
+    pending = null;
     if (!event || !second) return null;
     const [, subject = '', message = ''] = second;
     return { ...event, subject: sanitizeLine(subject), message: sanitizeMessage(getFirstCellLine(message)) };
@@ -60,16 +60,16 @@ export function createEventReader(): EventReader {
 }
 
 /** Holds the events so far, and in `rest` the lines of an event that is not complete yet. */
-export interface EventsRead {
+export interface EventsParserState {
   readonly events: readonly MachineEvent[];
   readonly rest: string;
   /** This quotes the first unknown line, for as long as the output has contained no event. */
   readonly notUnderstood?: string;
 }
 
-export const noEventsRead: EventsRead = { events: [], rest: '' };
+export const initialEventsParserState: EventsParserState = { events: [], rest: '' };
 
-const header = /^(?:NODE +)?ID +EVENT\b/;
+const headerPattern = /^(?:NODE +)?ID +EVENT\b/;
 
 /** An unfinished line with more characters than this cannot be an event. */
 const maxPendingLength = 65_536;
@@ -78,19 +78,21 @@ const maxPendingLength = 65_536;
  * Parses the next chunk of one node's `talosctl events`, without side effects. Lines that are not events are skipped,
  * as are the further lines of a multi-line message.
  */
-export function readEvents({ events, rest, notUnderstood }: EventsRead, chunk: string): EventsRead {
+export function parseEventsChunk({ events, rest, notUnderstood }: EventsParserState, chunk: string): EventsParserState {
   const lines = (rest + chunk).split('\n');
-  const open = lines.pop() ?? '';
+  const partial = lines.pop() ?? '';
   // The first line of an event is held back until its second line arrives.
-  const begun = /^\S/.test(lines.at(-1) ?? '') ? `${lines.at(-1)}\n` : '';
-  const parsed = createEventReader().push(lines);
+  const pending = /^\S/.test(lines.at(-1) ?? '') ? `${lines.at(-1)}\n` : '';
+  const parsed = createEventLineParser().push(lines);
   const more = parsed.map(
-    ({ id, kind, subject, message }): MachineEvent => ({ id, at: eventTime(id), kind, subject, message }),
+    ({ id, kind, subject, message }): MachineEvent => ({ id, at: parseEventTime(id), kind, subject, message }),
   );
-  const left = begun + open;
+  const left = pending + partial;
   const read = { events: withEvents(events, more), rest: left.length > maxPendingLength ? '' : left };
   if (read.events.length > 0) return read;
-  const unknown = lines.find((line) => line.trim() !== '' && !header.test(line) && !firstLine.test(line));
+  const unknown = lines.find(
+    (line) => line.trim() !== '' && !headerPattern.test(line) && !eventFirstLinePattern.test(line),
+  );
   const quoted = notUnderstood ?? (unknown && quoteOutput(unknown));
   return quoted ? { ...read, notUnderstood: quoted } : read;
 }

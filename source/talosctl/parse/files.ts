@@ -1,7 +1,7 @@
 import type { FileEntry, FileKind, Folder, Usage } from '../../domain/tabs/files.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import { type Parsed, type Parser, sortByNode } from '../parsers.ts';
-import { unescapedCell } from './table.ts';
+import { groupByNode, type OutputParser, type ParsedOutput } from '../parsers.ts';
+import { unescapeCell } from './table.ts';
 
 /**
  * This file parses `list -l PATH` and `usage PATH` (cmd/talosctl/cmd/talos/{list,diskusage}.go). Names are printed raw,
@@ -10,7 +10,7 @@ import { unescapedCell } from './table.ts';
  */
 
 /** The letters are those that Go's `FileMode.String` writes first. */
-const kinds: Readonly<Record<string, FileKind>> = {
+const fileKindsByModeLetter: Readonly<Record<string, FileKind>> = {
   '-': 'file',
   d: 'folder',
   L: 'link',
@@ -20,12 +20,13 @@ const kinds: Readonly<Record<string, FileKind>> = {
 };
 
 /** A leading setuid, setgid or sticky flag still means a regular file. */
-const getFileKind = (mode: string): FileKind => kinds[mode[0] ?? ''] ?? (/^[ugt]/.test(mode) ? 'file' : 'other');
+const getFileKind = (mode: string): FileKind =>
+  fileKindsByModeLetter[mode[0] ?? ''] ?? (/^[ugt]/.test(mode) ? 'file' : 'other');
 
 const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** talosctl prints local time, as "Dec 18 01:33:30" within the last half year, or else "Dec 18 2025 01:33". */
-function readMoment(text: string, now: number): number | null {
+function parseModifiedTime(text: string, now: number): number | null {
   const [, name = '', day, , year, time = ''] = /^(\w{3}) +(\d+) ((\d{4}) )?([\d:]+)$/.exec(text) ?? [];
   const month = monthNames.indexOf(name);
   if (month === -1) return null;
@@ -39,7 +40,7 @@ function readMoment(text: string, now: number): number | null {
 }
 
 /** Returns a name that fits on one line, and whether it is the exact name. */
-function readName(raw: string): Pick<FileEntry, 'name' | 'isWhole'> {
+function parseFileName(raw: string): Pick<FileEntry, 'name' | 'isWhole'> {
   const isWhole = raw !== '' && !raw.includes('\n') && !raw.includes('\ufffd') && sanitizeText(raw) === raw;
   return isWhole ? { name: raw, isWhole } : { name: sanitizeLine(raw), isWhole };
 }
@@ -50,45 +51,45 @@ interface NodeRow<T> {
 }
 
 /** A line that is not a row continues the previous row's name, which contains a line break. */
-function readRows<T>(
+function parseRows<T>(
   lines: readonly string[],
   read: (line: string) => NodeRow<T> | null,
-  goOn: (value: T, rest: string) => T,
+  appendLine: (value: T, rest: string) => T,
 ): readonly NodeRow<T>[] {
   const nodeRows: NodeRow<T>[] = [];
   for (const line of lines) {
     const nodeRow = read(line);
     const before = nodeRows.at(-1);
     if (nodeRow) nodeRows.push(nodeRow);
-    else if (before) nodeRows[nodeRows.length - 1] = { ...before, value: goOn(before.value, line) };
+    else if (before) nodeRows[nodeRows.length - 1] = { ...before, value: appendLine(before.value, line) };
   }
   return nodeRows;
 }
 
 /** Returns the lines from the header on, or null if there is no header or the last line is cut off. */
-function tableIn(stdout: string, header: RegExp): readonly string[] | null {
+function findTableLines(stdout: string, header: RegExp): readonly string[] | null {
   if (!stdout.endsWith('\n')) return null;
   const lines = stdout.slice(0, -1).split('\n');
   const at = lines.findIndex((line) => header.test(line));
   return at === -1 ? null : lines.slice(at);
 }
 
-function byNode<T, V>(
+function groupRowsByNode<T, V>(
   nodeRows: readonly NodeRow<T>[] | null,
-  [stdout, requested, answered]: Parameters<Parser<V>>,
+  [stdout, requested, answered]: Parameters<OutputParser<V>>,
   combine: (rows: readonly T[], mayLack: boolean) => V,
-): Parsed<V> {
-  const sorted = sortByNode(nodeRows ?? [], requested);
+): ParsedOutput<V> {
+  const sorted = groupByNode(nodeRows ?? [], requested);
   const values = [...sorted.byNode].map(([node, rows]) => [node, combine(rows, !answered(node))] as const);
   const garbage = sorted.garbage || (nodeRows === null && stdout.trim() !== '');
   return { values: new Map(values), unreadable: new Map(), unnamed: sorted.unnamed, garbage };
 }
 
-const entryRow =
+const entryRowPattern =
   /^(\S+) +([A-Za-z?-]+[r-][w-][x-][r-][w-][x-][r-][w-][x-]) +(\d+) +(\d+) +(-?\d+) +(\w{3} [ \d]\d (?:\d\d:\d\d:\d\d|\d{4} \d\d:\d\d)) {3}(.*)$/;
 
 /** The label and name align with their headings, except after a name with a line break. */
-function readTail(line: string, rest: string, header: string): readonly [string, string] {
+function parseLabelAndName(line: string, rest: string, header: string): readonly [string, string] {
   const labelAt = header.indexOf('LABEL');
   const nameAt = header.lastIndexOf('NAME');
   if (/^ {3}$/.test(line.slice(nameAt - 3, nameAt))) {
@@ -98,22 +99,22 @@ function readTail(line: string, rest: string, header: string): readonly [string,
   return [label, name.trimStart()];
 }
 
-function readEntry(line: string, header: string, now: number): NodeRow<FileEntry> | null {
-  const match = entryRow.exec(line);
+function parseEntryRow(line: string, header: string, now: number): NodeRow<FileEntry> | null {
+  const match = entryRowPattern.exec(line);
   if (!match) return null;
   const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = match;
-  const [label, display] = readTail(line, rest, header);
+  const [label, display] = parseLabelAndName(line, rest, header);
   const kind = getFileKind(mode);
-  const whole = unescapedCell(display);
+  const whole = unescapeCell(display);
   const [raw = '', ...targets] = kind === 'link' ? whole.split(' -> ') : [whole];
   const value: FileEntry = {
-    ...readName(raw),
+    ...parseFileName(raw),
     kind,
     mode,
     userId: Number(userId),
     groupId: Number(groupId),
     bytes: Math.max(0, Number(bytes)),
-    modifiedAt: readMoment(moment, now),
+    modifiedAt: parseModifiedTime(moment, now),
     label: sanitizeLine(label) || null,
     target: kind === 'link' ? sanitizeLine(targets.join(' -> ')) : null,
   };
@@ -121,34 +122,34 @@ function readEntry(line: string, header: string, now: number): NodeRow<FileEntry
 }
 
 /** Parses `list -l PATH`. For a folder, the first row is the folder itself, named ".". */
-export const parseFolder: Parser<Folder> = (...args) => {
+export const parseFolderListing: OutputParser<Folder> = (...args) => {
   const [stdout, , , now] = args;
-  const [header = '', ...lines] = tableIn(stdout, /^NODE +MODE .*NAME$/) ?? [];
-  const nodeRows = readRows(
+  const [header = '', ...lines] = findTableLines(stdout, /^NODE +MODE .*NAME$/) ?? [];
+  const nodeRows = parseRows(
     lines,
-    (line) => readEntry(line, header, now),
+    (line) => parseEntryRow(line, header, now),
     (entry, rest) => ({ ...entry, name: sanitizeLine(`${entry.name} ${rest}`), isWhole: false }),
   );
-  return byNode(header === '' ? null : nodeRows, args, (entries, mayLack) => {
+  return groupRowsByNode(header === '' ? null : nodeRows, args, (entries, mayBeIncomplete) => {
     const isFolder = entries[0]?.name === '.';
-    return { isFolder, entries: isFolder ? entries.slice(1) : entries, mayLack };
+    return { isFolder, entries: isFolder ? entries.slice(1) : entries, mayBeIncomplete };
   });
 };
 
 /** Parses `usage -d N PATH`, which lists subfolders by relative path, and the folder itself last as ".". */
-export const parseUsage: Parser<Usage> = (...args) => {
-  const [header = '', ...lines] = tableIn(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
+export const parseDiskUsage: OutputParser<Usage> = (...args) => {
+  const [header = '', ...lines] = findTableLines(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;
-  const nodeRows = readRows(
+  const nodeRows = parseRows(
     lines,
     (line) => {
       const [, node = '', bytes, name = ''] = row.exec(line) ?? [];
-      return bytes === undefined ? null : { node, value: { name: unescapedCell(name), bytes: Number(bytes) } };
+      return bytes === undefined ? null : { node, value: { name: unescapeCell(name), bytes: Number(bytes) } };
     },
     ({ name, bytes }, rest) => ({ name: `${name}\n${rest}`, bytes }),
   );
-  return byNode(header === '' ? null : nodeRows, args, (rows, mayLack) => ({
-    folders: rows.map(({ name, bytes }) => ({ name: readName(name).name, bytes })),
-    mayLack,
+  return groupRowsByNode(header === '' ? null : nodeRows, args, (rows, mayBeIncomplete) => ({
+    folders: rows.map(({ name, bytes }) => ({ name: parseFileName(name).name, bytes })),
+    mayBeIncomplete,
   }));
 };

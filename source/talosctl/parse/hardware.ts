@@ -10,8 +10,8 @@ import type {
   TimeStatus,
 } from '../../domain/tabs/overview.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { first, type ResourceReader, text } from './resources.ts';
-import type { Row } from './table.ts';
+import { type ResourceReader, requireFirstResource, textSchema } from './resources.ts';
+import type { TalosctlRow } from './table.ts';
 
 /*
  * This file reads SystemInformations, Processors and MemoryModules of hardware.talos.dev. There is no recorded output
@@ -19,17 +19,17 @@ import type { Row } from './table.ts';
  */
 
 /** A missing value, or a firmware placeholder such as "Not Specified", becomes null. */
-const firmwareTextSchema = text
+const firmwareTextSchema = textSchema
   .nullish()
   .transform((one) =>
     one && !/^(not specified|to be filled.*|default string|none|unknown|0+)$/i.test(one) ? one : null,
   );
-const count = z
+const optionalCountSchema = z
   .number()
   .nullish()
   .transform((one) => one || null);
 
-const systemSpec = z.object({
+const systemInformationSchema = z.object({
   manufacturer: firmwareTextSchema,
   productName: firmwareTextSchema,
   version: firmwareTextSchema,
@@ -38,21 +38,21 @@ const systemSpec = z.object({
 
 export const readSystemInformation: ResourceReader<SystemInformation | null> = ([resource]) => {
   if (!resource) return null;
-  const { manufacturer, productName, version, serialnumber } = systemSpec.parse(resource.spec);
+  const { manufacturer, productName, version, serialnumber } = systemInformationSchema.parse(resource.spec);
   return { manufacturer, product: productName, version, serial: serialnumber };
 };
 
-const processorSpec = z.object({
-  socket: text.nullish(),
+const processorSchema = z.object({
+  socket: textSchema.nullish(),
   productName: firmwareTextSchema,
-  coreCount: count,
-  threadCount: count,
-  maxSpeedMhz: count,
+  coreCount: optionalCountSchema,
+  threadCount: optionalCountSchema,
+  maxSpeedMhz: optionalCountSchema,
 });
 
 export const readProcessors: ResourceReader<readonly Processor[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { socket, productName, coreCount, threadCount, maxSpeedMhz } = processorSpec.parse(spec);
+    const { socket, productName, coreCount, threadCount, maxSpeedMhz } = processorSchema.parse(spec);
     return {
       socket: socket ?? sanitizeLine(String(metadata.id)),
       product: productName,
@@ -62,19 +62,19 @@ export const readProcessors: ResourceReader<readonly Processor[]> = (resources) 
     };
   });
 
-const moduleSpec = z.object({
-  deviceLocator: text.nullish(),
-  sizeMiB: count,
+const memoryModuleSchema = z.object({
+  deviceLocator: textSchema.nullish(),
+  sizeMiB: optionalCountSchema,
   productName: firmwareTextSchema,
   manufacturer: firmwareTextSchema,
-  speed: count,
+  speed: optionalCountSchema,
 });
 
 const bytesPerMebibyte = 1024 ** 2;
 
 export const readMemoryModules: ResourceReader<readonly MemoryModule[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { deviceLocator, sizeMiB, productName, manufacturer, speed } = moduleSpec.parse(spec);
+    const { deviceLocator, sizeMiB, productName, manufacturer, speed } = memoryModuleSchema.parse(spec);
     return {
       slot: deviceLocator ?? sanitizeLine(String(metadata.id)),
       bytes: sizeMiB === null ? null : sizeMiB * bytesPerMebibyte,
@@ -85,10 +85,12 @@ export const readMemoryModules: ResourceReader<readonly MemoryModule[]> = (resou
   });
 
 export const readTimeStatus: ResourceReader<TimeStatus> = (resources) =>
-  z.object({ synced: z.boolean(), syncDisabled: z.boolean().default(false) }).parse(first(resources).spec);
+  z
+    .object({ synced: z.boolean(), syncDisabled: z.boolean().default(false) })
+    .parse(requireFirstResource(resources).spec);
 
 /** Parses a line such as "0.52 0.58 0.59 2/1213 40112" (see proc(5)). @throws Error for anything else */
-export function readLoadAverage(line: string): LoadAverage {
+export function parseLoadAverage(line: string): LoadAverage {
   const [one, five, fifteen] = line.trim().split(/\s+/).map(Number);
   if (one === undefined || five === undefined || fifteen === undefined || !(one + five + fifteen >= 0)) {
     throw new Error('no load average');
@@ -96,33 +98,33 @@ export function readLoadAverage(line: string): LoadAverage {
   return { one, five, fifteen };
 }
 
-const textOrEmptySchema = text.nullish().transform((one) => one ?? '');
-const spec = z.object({
+const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
+const pciDeviceSchema = z.object({
   class: textOrEmptySchema,
   subclass: textOrEmptySchema,
   vendor: textOrEmptySchema,
   product: textOrEmptySchema,
 });
 
-export const readCards: ResourceReader<readonly Card[]> = (resources) =>
+export const readPciDevices: ResourceReader<readonly Card[]> = (resources) =>
   resources.map((resource) => {
-    const { class: kind, subclass, vendor, product } = spec.parse(resource.spec);
+    const { class: kind, subclass, vendor, product } = pciDeviceSchema.parse(resource.spec);
     return { kind: kind || subclass, vendor, product };
   });
 
 /** Go prints a time as "2026-11-23 05:02:59.291100497 +0000 UTC", without trailing zeros in the fraction. */
-const goTime = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? ([+-]\d\d)(\d\d)\b/;
+const goTimePattern = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? ([+-]\d\d)(\d\d)\b/;
 
 /** The time is in ms since the epoch, split in two because the sum would lose fractions of a ms. */
-function readTime(cell: string | undefined): { readonly seconds: number; readonly fraction: number } | null {
-  const [, date, time, digits = '', hours, minutes] = goTime.exec(cell ?? '') ?? [];
+function parseGoTime(cell: string | undefined): { readonly seconds: number; readonly fraction: number } | null {
+  const [, date, time, digits = '', hours, minutes] = goTimePattern.exec(cell ?? '') ?? [];
   const seconds = Date.parse(`${date}T${time}${hours}:${minutes}`);
   return Number.isNaN(seconds) ? null : { seconds, fraction: Number(digits.padEnd(9, '0')) / 1e6 };
 }
 
 /** Parses a row of `talosctl time`, or returns null for an invalid row. */
-export function readTimeCheck(row: Row): TimeCheck | null {
-  const [own, server] = [readTime(row['NODE-TIME']), readTime(row['NTP-SERVER-TIME'])];
+export function parseTimeCheckRow(row: TalosctlRow): TimeCheck | null {
+  const [own, server] = [parseGoTime(row['NODE-TIME']), parseGoTime(row['NTP-SERVER-TIME'])];
   const name = sanitizeLine(row['NTP-SERVER'] ?? '');
   if (own === null || server === null || name === '') return null;
   return { server: name, aheadMs: own.seconds - server.seconds + (own.fraction - server.fraction) };
@@ -131,7 +133,7 @@ export function readTimeCheck(row: Row): TimeCheck | null {
 const mebibyte = 1024 * 1024;
 
 /** `talosctl memory` prints MiB. Its "USED" includes the page cache, so used is total minus available here. */
-export function readMemory(row: Row): Memory | null {
+export function parseMemoryRow(row: TalosctlRow): Memory | null {
   const total = Number(row.TOTAL);
   const available = Number(row.AVAILABLE);
   if (!Number.isFinite(total) || !Number.isFinite(available) || total <= 0) return null;

@@ -1,6 +1,6 @@
 import type { HealthStep } from '../../domain/health/types.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { essence } from '../failures.ts';
+import { stripErrorPrefixes } from '../failures.ts';
 
 /** No version of talosctl has this many steps. */
 const maxSteps = 100;
@@ -10,32 +10,32 @@ const maxMessageLength = 300;
 const maxLineLength = 4096;
 
 /** Parses the progress that `talosctl health` prints to standard error. */
-export interface HealthProgress {
+export interface HealthProgressParser {
   /** Accepts output in chunks of any length. */
   push(text: string): void;
   steps(): readonly HealthStep[];
 }
 
-const stepLine = /^waiting for (.+?): (.*)$/;
+const stepLinePattern = /^waiting for (.+?): (.*)$/;
 /** Such a line ends the list, and is not part of the last step's message. */
-const endLine = /^(healthcheck error: |rpc error: |error )/;
-const countLine = /^\d+ errors? occurred:$/;
+const endLinePattern = /^(healthcheck error: |rpc error: |error )/;
+const errorCountPattern = /^\d+ errors? occurred:$/;
 
 function joinMessageLines(messageLines: readonly string[]): string | null {
   return messageLines.length === 0 ? null : messageLines.join('; ').slice(0, maxMessageLength);
 }
 
 /** A step is `waiting for NAME: ...`, then OK, SKIP (nothing to check) or lines on what it is waiting for. */
-export function createHealthProgress(): HealthProgress {
+export function createHealthProgressParser(): HealthProgressParser {
   const steps = new Map<string, HealthStep>();
-  let open = '';
+  let partial = '';
   let current: string | null = null;
   let messageLines: readonly string[] = [];
 
   function updateStep(name: string, text: string): void {
     if (steps.size >= maxSteps && !steps.has(name)) return;
     current = name;
-    messageLines = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
+    messageLines = text === '...' || text === 'OK' || text === 'SKIP' || errorCountPattern.test(text) ? [] : [text];
     const state = text === 'OK' || text === 'SKIP' ? 'passed' : 'waiting';
     steps.set(name, { name, state, message: joinMessageLines(messageLines) });
   }
@@ -48,22 +48,22 @@ export function createHealthProgress(): HealthProgress {
   }
 
   function read(line: string): void {
-    const step = stepLine.exec(line);
+    const step = stepLinePattern.exec(line);
     if (step) updateStep(sanitizeLine(step[1] ?? ''), sanitizeMessage(step[2] ?? '').trim());
-    else if (endLine.test(line)) current = null;
+    else if (endLinePattern.test(line)) current = null;
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');
       const named = /^([^\s"]+): (rpc error: .*)$/.exec(text);
       addMessageLine(
-        named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim(),
+        named ? `${sanitizeLine(named[1] ?? '')}: ${stripErrorPrefixes(named[2] ?? '')}` : sanitizeMessage(text).trim(),
       );
     }
   }
 
   return {
     push(text) {
-      const lines = (open + text).split('\n');
-      open = (lines.pop() ?? '').slice(0, maxLineLength);
+      const lines = (partial + text).split('\n');
+      partial = (lines.pop() ?? '').slice(0, maxLineLength);
       for (const line of lines) read(line.slice(0, maxLineLength));
     },
     steps: () => [...steps.values()],

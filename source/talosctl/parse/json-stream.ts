@@ -5,7 +5,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 const maxObjects = 100_000;
 
 /** Holds the JSON objects that `get -o json` or `version --json` print one after another. */
-interface JsonStream {
+interface JsonStreamResult {
   readonly objects: readonly unknown[];
   /** This is true if the text also contained garbage or a truncated object. */
   readonly broken: boolean;
@@ -15,15 +15,15 @@ interface JsonStream {
  * The closing quote is optional so that a truncated string matches to the end. Otherwise the pattern would backtrack
  * through every way to split it, and thirty characters would be enough to hang the program.
  */
-const token = /"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/gs;
+const stringOrBracePattern = /"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/gs;
 
 /** Returns the index just after the object that opens at `start`, or -1 if it never closes. */
-function endOfObject(text: string, start: number): number {
+function findObjectEnd(text: string, start: number): number {
   let depth = 0;
-  token.lastIndex = start;
-  for (let match = token.exec(text); match; match = token.exec(text)) {
+  stringOrBracePattern.lastIndex = start;
+  for (let match = stringOrBracePattern.exec(text); match; match = stringOrBracePattern.exec(text)) {
     if (match[0] === '{') depth++;
-    if (match[0] === '}' && --depth === 0) return token.lastIndex;
+    if (match[0] === '}' && --depth === 0) return stringOrBracePattern.lastIndex;
   }
   return -1;
 }
@@ -32,7 +32,7 @@ function endOfObject(text: string, start: number): number {
  * Parses concatenated objects, pretty-printed or one per line. It never throws, and returns the complete objects before
  * and after a broken one.
  */
-export function readJsonStream(text: string): JsonStream {
+export function parseJsonStream(text: string): JsonStreamResult {
   const objects: unknown[] = [];
   let broken = false;
   let position = 0;
@@ -41,7 +41,7 @@ export function readJsonStream(text: string): JsonStream {
     const between = start === -1 ? text.slice(position) : text.slice(position, start);
     if (between.trim() !== '') broken = true;
     if (start === -1) break;
-    const end = endOfObject(text, start);
+    const end = findObjectEnd(text, start);
     if (end === -1) {
       broken = true;
       break;
@@ -56,7 +56,7 @@ export function readJsonStream(text: string): JsonStream {
   return { objects, broken: broken || objects.length === maxObjects };
 }
 
-interface Printed {
+interface RawMachineStatus {
   readonly node?: unknown;
   readonly spec?: { readonly stage?: unknown; readonly status?: { readonly ready?: unknown } };
 }
@@ -65,10 +65,10 @@ interface Printed {
  * Parses `get machinestatus -o json` by address, for the first frame. It avoids zod, which resources.ts uses, because
  * zod is not loaded yet. Unexpected objects are skipped.
  */
-export function readFirstStates(stdout: string): ReadonlyMap<string, FirstState> {
+export function parseInitialNodeStates(stdout: string): ReadonlyMap<string, FirstState> {
   const states = new Map<string, FirstState>();
-  for (const object of readJsonStream(stdout).objects) {
-    const { node, spec } = object as Printed;
+  for (const object of parseJsonStream(stdout).objects) {
+    const { node, spec } = object as RawMachineStatus;
     const { stage, status } = spec ?? {};
     if (typeof node !== 'string' || typeof stage !== 'string' || typeof status?.ready !== 'boolean') continue;
     states.set(node, { stage: sanitizeLine(stage), ready: status.ready });

@@ -5,37 +5,39 @@ import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
 import { imageTagsIn } from '../../domain/upgrade-k8s/version-changes.ts';
 import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
 import { computeConfigDigest } from './configuration-digest.ts';
-import { unquoted } from './configuration-text.ts';
+import { unquoteConfigSpec } from './configuration-text.ts';
 
 /** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
 const maxConfigLength = 1_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
-const options = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
+const yamlParseOptions = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
 
 /** Talos reads an unquoted number or boolean as a string. */
 const scalarTextSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
-const optional = scalarTextSchema.nullish();
-const address = z.object({ ip: optional, vip: z.object({ ip: optional }).nullish() });
+const optionalTextSchema = scalarTextSchema.nullish();
+const addressSchema = z.object({ ip: optionalTextSchema, vip: z.object({ ip: optionalTextSchema }).nullish() });
 
 /** Only the fields that are used are described, so that the others are free to change. */
-const v1alpha1 = z.object({
+const v1alpha1Schema = z.object({
   machine: z
     .object({
-      type: optional,
+      type: optionalTextSchema,
       install: z
         .object({
-          image: optional,
+          image: optionalTextSchema,
           extraKernelArgs: z.array(scalarTextSchema).nullish(),
           grubUseUKICmdline: z.boolean().nullish(),
         })
         .nullish(),
-      kernel: z.object({ modules: z.array(z.object({ name: optional })).nullish() }).nullish(),
-      files: z.array(z.object({ path: optional, content: optional })).nullish(),
+      kernel: z.object({ modules: z.array(z.object({ name: optionalTextSchema })).nullish() }).nullish(),
+      files: z.array(z.object({ path: optionalTextSchema, content: optionalTextSchema })).nullish(),
       network: z
         .object({
           interfaces: z
-            .array(address.pick({ vip: true }).extend({ vlans: z.array(address.pick({ vip: true })).nullish() }))
+            .array(
+              addressSchema.pick({ vip: true }).extend({ vlans: z.array(addressSchema.pick({ vip: true })).nullish() }),
+            )
             .nullish(),
         })
         .nullish(),
@@ -43,40 +45,40 @@ const v1alpha1 = z.object({
     .nullish(),
   cluster: z
     .object({
-      controlPlane: z.object({ endpoint: optional, localAPIServerPort: z.number().nullish() }).nullish(),
-      proxy: z.object({ mode: optional }).nullish(),
+      controlPlane: z.object({ endpoint: optionalTextSchema, localAPIServerPort: z.number().nullish() }).nullish(),
+      proxy: z.object({ mode: optionalTextSchema }).nullish(),
     })
     .nullish(),
 });
 
-const document = z.looseObject({ kind: optional, name: optional });
+const documentSchema = z.looseObject({ kind: optionalTextSchema, name: optionalTextSchema });
 /** In Talos 1.14 and newer, this replaces `.machine.install`. */
-const unattendedInstall = z.object({
-  installer: z.object({ image: optional }).nullish(),
-  provisioning: z.object({ diskSelector: z.object({ match: optional }).nullish() }).nullish(),
+const unattendedInstallSchema = z.object({
+  installer: z.object({ image: optionalTextSchema }).nullish(),
+  provisioning: z.object({ diskSelector: z.object({ match: optionalTextSchema }).nullish() }).nullish(),
 });
 /** In Talos 1.14 and newer, this replaces `.cluster.controlPlane.endpoint`. */
-const kubernetesCluster = z.object({ endpoint: optional });
+const kubeClusterSchema = z.object({ endpoint: optionalTextSchema });
 /** This replaces `.cluster.controlPlane.localAPIServerPort`. */
-const apiServer = z.object({ apiPort: z.number().nullish() });
+const apiServerSchema = z.object({ apiPort: z.number().nullish() });
 /** This replaces `.cluster.proxy`. */
-const kubernetesProxy = z.object({ mode: optional });
+const kubeProxySchema = z.object({ mode: optionalTextSchema });
 /** This replaces a containerd configuration file in `.machine.files`. */
-const containerdSettings = z.object({ content: optional });
+const containerdSettingsSchema = z.object({ content: optionalTextSchema });
 /** These documents replace an interface's `vip`, and have the address as their name. */
 const virtualAddressKinds = ['Layer2VIPConfig', 'HCloudVIPConfig'];
 
 /** talosctl prints the spec either as one string or as the mapping itself. */
 function parseSpecDocuments(printed: unknown): readonly unknown[] {
-  const spec = unquoted(printed);
+  const spec = unquoteConfigSpec(printed);
   if (typeof spec !== 'string') return [spec];
-  return YAML.parseAllDocuments(spec, options).map((one) => {
+  return YAML.parseAllDocuments(spec, yamlParseOptions).map((one) => {
     if (one.errors.length > 0) throw new Error('no YAML');
     return one.toJS() as unknown;
   });
 }
 
-function listVirtualAddresses(main: z.infer<typeof v1alpha1>, others: readonly z.infer<typeof document>[]) {
+function listVirtualAddresses(main: z.infer<typeof v1alpha1Schema>, others: readonly z.infer<typeof documentSchema>[]) {
   const interfaces = main.machine?.network?.interfaces ?? [];
   const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
@@ -86,14 +88,14 @@ function listVirtualAddresses(main: z.infer<typeof v1alpha1>, others: readonly z
 
 /** IPVS is reported with the kernel modules and extension services, because it needs a kernel module. */
 function extractModulesAndServices(
-  { machine, cluster }: z.infer<typeof v1alpha1>,
-  others: readonly z.infer<typeof document>[],
+  { machine, cluster }: z.infer<typeof v1alpha1Schema>,
+  others: readonly z.infer<typeof documentSchema>[],
 ): Pick<MachineConfiguration, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
-  const { mode } = kubernetesProxy.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
-  const ofKind = (wanted: string) => others.filter(({ kind }) => kind === wanted);
-  const modules = [...(machine?.kernel?.modules ?? []), ...ofKind('KernelModuleConfig')];
-  const kernelModules = modules.flatMap(({ name }) => shown(name) ?? []);
-  const serviceConfigs = ofKind('ExtensionServiceConfig').flatMap(({ name }) => shown(name) ?? []);
+  const { mode } = kubeProxySchema.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
+  const filterByKind = (expectedKind: string) => others.filter(({ kind }) => kind === expectedKind);
+  const modules = [...(machine?.kernel?.modules ?? []), ...filterByKind('KernelModuleConfig')];
+  const kernelModules = modules.flatMap(({ name }) => sanitizeOrNull(name) ?? []);
+  const serviceConfigs = filterByKind('ExtensionServiceConfig').flatMap(({ name }) => sanitizeOrNull(name) ?? []);
   return {
     ...((mode ?? cluster?.proxy?.mode) === 'ipvs' && { usesIpvs: true }),
     ...(kernelModules.length > 0 && { kernelModules }),
@@ -105,54 +107,54 @@ function extractModulesAndServices(
  * These sections have moved in version 4 of containerd's configuration (Talos 1.15), and are ignored in their old
  * place. The `nvidia` runtime has been removed.
  */
-const oldContainerd =
+const obsoleteContainerdPattern =
   /^\s*(?:(\[\s*(?:metrics|grpc|ttrpc)\s*\])|(metrics|grpc|ttrpc)\.|(default_runtime_name)\s*=\s*["']nvidia["'])/gm;
 
 function findObsoleteContainerd(
-  { machine }: z.infer<typeof v1alpha1>,
+  { machine }: z.infer<typeof v1alpha1Schema>,
   documents: readonly unknown[],
 ): Pick<MachineConfiguration, 'oldContainerd'> {
-  const ofFiles = (machine?.files ?? []).filter(({ path }) => path?.startsWith('/etc/cri/conf.d/'));
-  const settings = [...ofFiles, ...documents.map((one) => containerdSettings.parse(one))];
+  const criFiles = (machine?.files ?? []).filter(({ path }) => path?.startsWith('/etc/cri/conf.d/'));
+  const settings = [...criFiles, ...documents.map((one) => containerdSettingsSchema.parse(one))];
   const found = settings.flatMap(({ content }) =>
-    [...(content ?? '').matchAll(oldContainerd)].map(([, section, key, runtime]) =>
+    [...(content ?? '').matchAll(obsoleteContainerdPattern)].map(([, section, key, runtime]) =>
       runtime === undefined ? (section?.replaceAll(/\s/g, '') ?? `[${key}]`) : 'default_runtime_name = "nvidia"',
     ),
   );
   return found.length === 0 ? {} : { oldContainerd: [...new Set(found)] };
 }
 
-const asDocuments = (fields: readonly z.infer<typeof document>[]) =>
+const toConfigDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =>
   fields.map((value) => ({ kind: value.kind ?? 'v1alpha1', name: null, value }));
 
-const shown = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
+const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
-function readSpec(documents: readonly unknown[]): MachineConfiguration {
+function summarizeConfiguration(documents: readonly unknown[]): MachineConfiguration {
   // No machine runs without a configuration, and an empty one would wrongly suggest that nothing is set.
   if (documents.length === 0) throw new Error('no document');
-  const others = documents.map((one) => document.parse(one));
-  const main = v1alpha1.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
+  const others = documents.map((one) => documentSchema.parse(one));
+  const main = v1alpha1Schema.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
   const install = main.machine?.install;
-  const findDocument = (wanted: string) => others.find(({ kind }) => kind === wanted) ?? {};
-  const { installer, provisioning } = unattendedInstall.parse(findDocument('UnattendedInstallConfig'));
-  const unattended = shown(installer?.image);
+  const findDocument = (expectedKind: string) => others.find(({ kind }) => kind === expectedKind) ?? {};
+  const { installer, provisioning } = unattendedInstallSchema.parse(findDocument('UnattendedInstallConfig'));
+  const unattended = sanitizeOrNull(installer?.image);
   const diskSelector = provisioning?.diskSelector?.match;
-  const { endpoint } = kubernetesCluster.parse(findDocument('KubeClusterConfig'));
-  const { apiPort } = apiServer.parse(findDocument('KubeAPIServerConfig'));
+  const { endpoint } = kubeClusterSchema.parse(findDocument('KubeClusterConfig'));
+  const { apiPort } = apiServerSchema.parse(findDocument('KubeAPIServerConfig'));
   const apiServerPort = apiPort || main.cluster?.controlPlane?.localAPIServerPort;
-  const kinds = new Set(others.flatMap(({ kind }) => shown(kind) ?? []));
+  const kinds = new Set(others.flatMap(({ kind }) => sanitizeOrNull(kind) ?? []));
   const type = main.machine?.type;
   const role = type === 'controlplane' || type === 'init' ? 'controlplane' : 'worker';
   return {
-    installImage: unattended ?? shown(install?.image),
+    installImage: unattended ?? sanitizeOrNull(install?.image),
     ...(unattended === null ? {} : { isUnattendedInstall: true }),
     ...(unattended !== null && diskSelector ? { diskSelector: sanitizeText(diskSelector) } : {}),
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
     ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
-    clusterEndpoint: shown(endpoint) ?? shown(main.cluster?.controlPlane?.endpoint),
+    clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),
-    ...(type ? { kubernetesImages: imageTagsIn(asDocuments(others), role) } : {}),
+    ...(type ? { kubernetesImages: imageTagsIn(toConfigDocuments(others), role) } : {}),
     ...extractModulesAndServices(main, others),
     ...findObsoleteContainerd(
       main,
@@ -172,31 +174,31 @@ export interface PrintedConfiguration {
   readonly revision?: { readonly digest: string; readonly updatedAt: number | null };
 }
 
-const resource = z.object({
+const configResourceSchema = z.object({
   metadata: z.object({ updated: z.string().nullish() }).nullish(),
   spec: z.unknown(),
 });
 
-function readOne(text: string): PrintedConfiguration {
+function parseConfigResource(text: string): PrintedConfiguration {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1] ?? null;
   const isOnDisk = /^ {4}id: *["']?persistent\b/m.test(text);
   if (text.length > maxConfigLength) return { node, isOnDisk, value: null };
   try {
-    const { metadata, spec } = resource.parse(YAML.parse(text, options));
+    const { metadata, spec } = configResourceSchema.parse(YAML.parse(text, yamlParseOptions));
     const documents = parseSpecDocuments(spec).filter((one) => one !== null);
-    const fields = documents.map((one) => document.parse(one));
-    const digest = computeConfigDigest(asDocuments(fields));
+    const fields = documents.map((one) => documentSchema.parse(one));
+    const digest = computeConfigDigest(toConfigDocuments(fields));
     const updatedAt = metadata?.updated ? Date.parse(metadata.updated) : null;
-    return { node, isOnDisk, value: readSpec(documents), revision: { digest, updatedAt } };
+    return { node, isOnDisk, value: summarizeConfiguration(documents), revision: { digest, updatedAt } };
   } catch {
     return { node, isOnDisk, value: null };
   }
 }
 
 /** `get machineconfig -o yaml` prints one or two resources per node, whose content is indented or quoted. */
-export function readConfigurations(stdout: string): readonly PrintedConfiguration[] {
+export function parseMachineConfigurations(stdout: string): readonly PrintedConfiguration[] {
   return stdout
     .split(/^---$/m)
     .filter((text) => text.trim() !== '')
-    .map(readOne);
+    .map(parseConfigResource);
 }

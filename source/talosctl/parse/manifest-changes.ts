@@ -9,40 +9,40 @@ export interface ManifestChanges {
   readonly unknown: readonly string[];
 }
 
-type Action = Exclude<keyof ManifestChanges, 'unknown'>;
+type ChangeKind = Exclude<keyof ManifestChanges, 'unknown'>;
 
 /**
  * A dry run prints `Pruned`, and a real run `deleted` (kubernetes/ssa/diff.go and cli/cli.go in
  * siderolabs/go-kubernetes). Before Talos 1.13, the lines come from kubernetes/manifests/cli.go, and nothing is
  * deleted.
  */
-const actions = new Map<string, Action | null>([
+const changeKindsByVerb = new Map<string, ChangeKind | null>([
   ['created', 'created'],
   ['configured', 'changed'],
   ['Pruned', 'deleted'],
   ['deleted', 'deleted'],
   ['unchanged', null],
 ]);
-const heading = /^updating manifests( \(dry run\))?$/;
-const oldChange = /^ < (dry run, change skipped|applied successfully)$/;
-const noChange = /^( < no changes| > skipped .+: no changes|)$/;
+const headingPattern = /^updating manifests( \(dry run\))?$/;
+const legacyChangePattern = /^ < (dry run, change skipped|applied successfully)$/;
+const noChangePattern = /^( < no changes| > skipped .+: no changes|)$/;
 
 /** Diffs may hold secrets, so none of their lines is ever shown. */
-const diffMark = /^([-+\\]|@@ )/;
-const diffContext = /^ (\s|[^\s:]+:( |$)|- |$)/;
+const diffLinePattern = /^([-+\\]|@@ )/;
+const diffContextPattern = /^ (\s|[^\s:]+:( |$)|- |$)/;
 
 function withoutDiffs(lines: readonly string[]): readonly string[] {
   let isInDiff = false;
   return lines.filter((line) => {
-    isInDiff = diffMark.test(line) || (isInDiff && !/^ [<>] /.test(line));
-    return !diffMark.test(line) && !(isInDiff && diffContext.test(line));
+    isInDiff = diffLinePattern.test(line) || (isInDiff && !/^ [<>] /.test(line));
+    return !diffLinePattern.test(line) && !(isInDiff && diffContextPattern.test(line));
   });
 }
 
 /** Parses the manifests section of the `upgrade-k8s` output, or returns null if there is none. */
-export function readManifestChanges(stdout: string): ManifestChanges | null {
+export function parseManifestChanges(stdout: string): ManifestChanges | null {
   const lines = stdout.split(/\r?\n/);
-  const start = lines.findIndex((line) => heading.test(line));
+  const start = lines.findIndex((line) => headingPattern.test(line));
   if (start === -1) return null;
   const changes: Record<keyof ManifestChanges, string[]> = {
     created: [],
@@ -51,12 +51,12 @@ export function readManifestChanges(stdout: string): ManifestChanges | null {
     unknown: [],
   };
   let manifest = '';
-  for (const line of withoutDiffs(lines.slice(start + 1)).filter((one) => !noChange.test(one))) {
+  for (const line of withoutDiffs(lines.slice(start + 1)).filter((one) => !noChangePattern.test(one))) {
     const [, word = '', subject = ''] = /^ < (\S+) (\S+\/.+)$/.exec(line) ?? [];
-    const action = actions.get(word);
+    const action = changeKindsByVerb.get(word);
     const [, processed] = /^ > processing manifest (\S+)$/.exec(line) ?? [];
     if (processed !== undefined) manifest = processed;
-    else if (oldChange.test(line)) changes.changed.push(sanitizeLine(manifest));
+    else if (legacyChangePattern.test(line)) changes.changed.push(sanitizeLine(manifest));
     else if (action === undefined) changes.unknown.push(sanitizeMessage(line));
     else if (action !== null) changes[action].push(sanitizeLine(subject));
   }

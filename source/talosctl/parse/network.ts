@@ -11,44 +11,44 @@ import type {
   Traffic,
 } from '../../domain/tabs/network.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, text } from './resources.ts';
-import type { Row } from './table.ts';
+import { type ResourceReader, textSchema } from './resources.ts';
+import type { TalosctlRow } from './table.ts';
 
 /*
  * This file reads the address, link, route, resolver and time server statuses of net.talos.dev. The recorded output is
  * sparse, so further fields are from Talos's pkg/machinery/resources/network/*_status.go.
  */
 
-const textOrEmptySchema = text.nullish().transform((one) => one ?? '');
-const orNull = text.nullish().transform((one) => one || null);
-const count = z
+const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
+const textOrNullSchema = textSchema.nullish().transform((one) => one || null);
+const numberOrNullSchema = z
   .number()
   .nullish()
   .transform((one) => one ?? null);
 
-const texts = z
-  .array(text)
+const textListSchema = z
+  .array(textSchema)
   .nullish()
   .transform((list) => list ?? []);
 
 /** Flags are printed as one string, such as "permanent,noprefixroute". */
-const flags = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));
+const flagsSchema = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));
 
-const addressSpec = z.object({
-  address: text,
+const addressSchema = z.object({
+  address: textSchema,
   linkName: textOrEmptySchema,
   family: textOrEmptySchema,
   scope: textOrEmptySchema,
-  flags,
+  flags: flagsSchema,
 });
 
 export const readAddresses: ResourceReader<readonly LinkAddress[]> = (resources) =>
   resources.map(({ spec }) => {
-    const { linkName, ...rest } = addressSpec.parse(spec);
+    const { linkName, ...rest } = addressSchema.parse(spec);
     return { ...rest, link: linkName };
   });
 
-const neighborSpec = z.object({
+const neighborSchema = z.object({
   neighbors: z
     .array(
       z.object({
@@ -64,7 +64,7 @@ const neighborSpec = z.object({
 /** Reads `get lldpneighborstatus` (Talos 1.15 and newer), which has one resource per link. */
 export const readNeighbors: ResourceReader<readonly Neighbor[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) =>
-    (neighborSpec.parse(spec).neighbors ?? []).map(({ chassisID, systemName, portID, vlans }) => ({
+    (neighborSchema.parse(spec).neighbors ?? []).map(({ chassisID, systemName, portID, vlans }) => ({
       link: sanitizeLine(String(metadata.id)),
       name: systemName || chassisID,
       port: portID,
@@ -73,10 +73,10 @@ export const readNeighbors: ResourceReader<readonly Neighbor[]> = (resources) =>
   );
 
 /** No real link is this fast. The kernel reports an unknown speed as −1 or as the largest 32-bit number. */
-const topSpeed = 10_000_000;
+const maxLinkSpeedMbit = 10_000_000;
 
-const linkSpec = z.object({
-  index: count,
+const linkSchema = z.object({
+  index: numberOrNullSchema,
   type: textOrEmptySchema,
   kind: textOrEmptySchema,
   operationalState: textOrEmptySchema,
@@ -84,22 +84,23 @@ const linkSpec = z.object({
     .boolean()
     .nullish()
     .transform((one) => one ?? null),
-  mtu: count,
-  hardwareAddr: orNull,
-  speedMbit: count,
-  duplex: orNull,
-  driver: orNull,
-  product: orNull,
-  masterIndex: count,
-  alias: orNull,
-  altNames: texts,
+  mtu: numberOrNullSchema,
+  hardwareAddr: textOrNullSchema,
+  speedMbit: numberOrNullSchema,
+  duplex: textOrNullSchema,
+  driver: textOrNullSchema,
+  product: textOrNullSchema,
+  masterIndex: numberOrNullSchema,
+  alias: textOrNullSchema,
+  altNames: textListSchema,
 });
 
 export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } = linkSpec.parse(spec);
+    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } =
+      linkSchema.parse(spec);
     const otherNames = [...(alias === null ? [] : [alias]), ...altNames];
-    const speed = speedMbit !== null && speedMbit > 0 && speedMbit < topSpeed ? speedMbit : null;
+    const speed = speedMbit !== null && speedMbit > 0 && speedMbit < maxLinkSpeedMbit ? speedMbit : null;
     return {
       ...rest,
       name: sanitizeLine(String(metadata.id)),
@@ -113,26 +114,26 @@ export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
     };
   });
 
-const routeSpec = z.object({
-  dst: orNull,
-  gateway: orNull,
-  outLinkName: orNull,
-  priority: count,
+const routeSchema = z.object({
+  dst: textOrNullSchema,
+  gateway: textOrNullSchema,
+  outLinkName: textOrNullSchema,
+  priority: numberOrNullSchema,
   // A table without a name is printed as a number.
   table: z
-    .union([text, z.number().transform(String)])
+    .union([textSchema, z.number().transform(String)])
     .nullish()
     .transform((one) => one ?? ''),
   family: textOrEmptySchema,
   scope: textOrEmptySchema,
   type: textOrEmptySchema,
   protocol: textOrEmptySchema,
-  src: orNull,
+  src: textOrNullSchema,
 });
 
 export const readRoutes: ResourceReader<readonly Route[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { dst, outLinkName, priority, src, ...rest } = routeSpec.parse(spec);
+    const { dst, outLinkName, priority, src, ...rest } = routeSchema.parse(spec);
     return {
       ...rest,
       id: sanitizeLine(String(metadata.id)),
@@ -143,23 +144,23 @@ export const readRoutes: ResourceReader<readonly Route[]> = (resources) =>
     };
   });
 
-const resolverSpec = z.object({ dnsServers: texts, searchDomains: texts });
+const resolverSchema = z.object({ dnsServers: textListSchema, searchDomains: textListSchema });
 
 export const readResolvers: ResourceReader<Resolvers> = (resources) => {
-  const specs = resources.map(({ spec }) => resolverSpec.parse(spec));
+  const specs = resources.map(({ spec }) => resolverSchema.parse(spec));
   return {
     servers: specs.flatMap(({ dnsServers }) => dnsServers),
     searchDomains: specs.flatMap(({ searchDomains }) => searchDomains),
   };
 };
 
-const timeServerSpec = z.object({ timeServers: texts });
+const timeServerSchema = z.object({ timeServers: textListSchema });
 
 export const readTimeServers: ResourceReader<TimeServers> = (resources) =>
-  resources.flatMap(({ spec }) => timeServerSpec.parse(spec).timeServers);
+  resources.flatMap(({ spec }) => timeServerSchema.parse(spec).timeServers);
 
 /** Parses "192.168.1.101:2379", ":::50000" or "0.0.0.0:*". The port follows the last colon, and 0 means any. */
-function readEndpoint(cell: string): Endpoint | null {
+function parseSocketAddress(cell: string): Endpoint | null {
   const [, address = '', port = ''] = /^(\S+):(\d{1,5}|\*)$/.exec(cell) ?? [];
   if (address === '') return null;
   const number = port === '*' ? 0 : Number(port);
@@ -167,7 +168,7 @@ function readEndpoint(cell: string): Endpoint | null {
 }
 
 /** The cell looks like "1834/kubelet", or is a hyphen if the program is unknown. */
-function readProgram(cell: string): Connection['program'] {
+function parseProgramCell(cell: string): Connection['program'] {
   const [, pid = '', name = ''] = /^(\d{1,10})\/(.*)$/.exec(cell) ?? [];
   return pid === '' ? null : { pid: Number(pid), name: sanitizeLine(name) };
 }
@@ -176,10 +177,10 @@ function readProgram(cell: string): Connection['program'] {
  * Parses a row of `talosctl netstat`, or returns null for an invalid row. There is no recorded output for `--programs`,
  * so that column follows cmd/talosctl/cmd/talos/netstat.go.
  */
-export function readConnection(row: Row): Connection | null {
+export function parseNetstatRow(row: TalosctlRow): Connection | null {
   const protocol = sanitizeLine(row.Proto ?? '');
-  const local = readEndpoint(row['Local Address'] ?? '');
-  const remote = readEndpoint(row['Foreign Address'] ?? '');
+  const local = parseSocketAddress(row['Local Address'] ?? '');
+  const remote = parseSocketAddress(row['Foreign Address'] ?? '');
   const receiveQueue = Number(row['Recv-Q']);
   const sendQueue = Number(row['Send-Q']);
   if (protocol === '' || !local || !remote || Number.isNaN(receiveQueue + sendQueue)) return null;
@@ -190,27 +191,27 @@ export function readConnection(row: Row): Connection | null {
     state: sanitizeLine(row.State ?? '') || null,
     receiveQueue,
     sendQueue,
-    program: readProgram(row['PID/Program name'] ?? ''),
+    program: parseProgramCell(row['PID/Program name'] ?? ''),
   };
 }
 
 /** Each direction has bytes, packets, errors, drops and four more counters. */
-const perDirection = 8;
+const countersPerDirection = 8;
 
 function toTraffic(numbers: readonly number[]): Traffic {
   const [bytes = 0, packets = 0, errors = 0, drops = 0] = numbers;
   return { bytes, packets, errors, drops };
 }
 
-function readLine(line: string): readonly DeviceCounters[] {
+function parseDeviceLine(line: string): readonly DeviceCounters[] {
   const [, device = '', rest = ''] = /^\s*(\S+):\s*(\d[\d\s]*)$/.exec(line) ?? [];
   const numbers = rest.trim().split(/\s+/).map(Number);
-  if (device === '' || numbers.length < 2 * perDirection) return [];
+  if (device === '' || numbers.length < 2 * countersPerDirection) return [];
   return [
     {
       device: sanitizeLine(device),
-      received: toTraffic(numbers.slice(0, perDirection)),
-      sent: toTraffic(numbers.slice(perDirection)),
+      received: toTraffic(numbers.slice(0, countersPerDirection)),
+      sent: toTraffic(numbers.slice(countersPerDirection)),
     },
   ];
 }
@@ -220,8 +221,8 @@ function readLine(line: string): readonly DeviceCounters[] {
  * (`dev_seq_printf_stats`, net/core/net-procfs.c) is the same in all supported Talos versions.
  * @throws Error for any other text
  */
-export function readDeviceCounters(text: string): readonly DeviceCounters[] {
-  const devices = text.split('\n').flatMap(readLine);
+export function parseDeviceCounters(text: string): readonly DeviceCounters[] {
+  const devices = text.split('\n').flatMap(parseDeviceLine);
   // Every machine has at least a loopback device.
   if (devices.length === 0) throw new Error('no device in /proc/net/dev');
   return devices;

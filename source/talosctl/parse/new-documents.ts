@@ -4,7 +4,7 @@ import type { NewDocument } from '../../domain/convert/subsystem.ts';
 import { isFields } from '../../domain/fields.ts';
 
 /** Every value is read as the string that was written, so that nothing is reformatted. */
-export const asWritten = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;
+export const verbatimYamlOptions = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;
 
 export interface YamlStyle {
   readonly indent: number;
@@ -31,7 +31,7 @@ function toYamlScalar(value: string | number | boolean): YAML.Scalar {
 }
 
 /** Returns the key and value at this path, or undefined if there are none. */
-export function pairAt(root: unknown, path: FieldPath): YAML.Pair | undefined {
+export function findYamlPair(root: unknown, path: FieldPath): YAML.Pair | undefined {
   const parent = path.slice(0, -1).reduce<unknown>((node, step) => {
     if (YAML.isSeq(node)) return node.items[Number(step)];
     return YAML.isMap(node) ? node.items.find(({ key }) => String(key) === String(step))?.value : undefined;
@@ -41,18 +41,18 @@ export function pairAt(root: unknown, path: FieldPath): YAML.Pair | undefined {
 }
 
 /** For a moved value, this also returns the comment that was above its old key. */
-function nodeFor(
+function buildYamlNode(
   content: Content,
   old: unknown,
 ): { readonly node: unknown; readonly above: string | null | undefined } {
   if (content instanceof Moved) {
-    const pair = pairAt(old, content.path);
+    const pair = findYamlPair(old, content.path);
     const above = YAML.isScalar(pair?.key) ? pair.key.commentBefore : null;
     return { node: pair?.value, above };
   }
   if (Array.isArray(content)) {
     const list = new YAML.YAMLSeq();
-    list.items = content.map((one: Content) => nodeFor(one, old).node);
+    list.items = content.map((one: Content) => buildYamlNode(one, old).node);
     return { node: list, above: null };
   }
   return isFields(content)
@@ -64,7 +64,7 @@ function buildYamlMap(fields: Readonly<Record<string, Content | undefined>>, old
   const map = new YAML.YAMLMap();
   for (const [name, content] of Object.entries(fields)) {
     if (content === undefined) continue;
-    const { node, above } = nodeFor(content, old);
+    const { node, above } = buildYamlNode(content, old);
     const key = toYamlScalar(name);
     if (above) key.commentBefore = above;
     map.items.push(new YAML.Pair(key, node));
@@ -75,16 +75,16 @@ function buildYamlMap(fields: Readonly<Record<string, Content | undefined>>, old
 }
 
 const stringifyMap = (map: YAML.YAMLMap, style: YamlStyle): string => {
-  const document = new YAML.Document(null, asWritten);
+  const document = new YAML.Document(null, verbatimYamlOptions);
   document.contents = map as unknown as typeof document.contents;
   return document.toString({ ...style, lineWidth: 0 });
 };
 
-export const documentFieldsText = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
+export const formatDocumentFields = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
   stringifyMap(buildYamlMap(content, old), style);
 
 /** Formats a new document without the leading `---` line. */
-export function documentText(document: NewDocument, old: unknown, style: YamlStyle): string {
+export function formatNewDocument(document: NewDocument, old: unknown, style: YamlStyle): string {
   const { kind, name, content } = document;
   return stringifyMap(
     buildYamlMap({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old),

@@ -1,6 +1,6 @@
 import { isSecretText } from '../../domain/tabs/resources.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 
 const maxQuoteLength = 100;
 
@@ -13,5 +13,7 @@ export function quoteOutput(output: string): string {
       .join()
       .slice(0, 10 * maxQuoteLength),
   );
-  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(sanitizeMessage(line), maxQuoteLength)}"`;
+  return isSecretText(line)
+    ? 'a line that may contain a secret'
+    : `"${truncate(sanitizeMessage(line), maxQuoteLength)}"`;
 }

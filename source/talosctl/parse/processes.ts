@@ -1,10 +1,10 @@
 import type { Process } from '../../domain/tabs/processes.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { readSize } from './etcd.ts';
-import type { Row } from './table.ts';
+import { parseHumanSize } from './etcd.ts';
+import type { TalosctlRow } from './table.ts';
 
 /** Parses a row of `talosctl processes`, or returns null for an invalid row. */
-export function readProcess(row: Row): Process | null {
+export function parseProcessRow(row: TalosctlRow): Process | null {
   const pid = Number(row.PID);
   const threads = Number(row.THREADS);
   const cpuSeconds = Number(row['CPU-TIME']);
@@ -15,8 +15,8 @@ export function readProcess(row: Row): Process | null {
     state: sanitizeLine(row.STATE ?? ''),
     threads,
     cpuSeconds,
-    virtualBytes: readSize(row.VIRTMEM ?? ''),
-    residentBytes: readSize(row.RESMEM ?? ''),
+    virtualBytes: parseHumanSize(row.VIRTMEM ?? ''),
+    residentBytes: parseHumanSize(row.RESMEM ?? ''),
     label: label === '' ? null : label,
     command: sanitizeLine(row.COMMAND ?? ''),
   };
@@ -26,7 +26,7 @@ export function readProcess(row: Row): Process | null {
  * The parent is the fourth field of /proc/PID/stat. The name in parentheses before it may contain anything, even
  * parentheses and spaces (proc(5)). Returns null for an invalid line or a process without a parent.
  */
-export function readParent(stat: string): number | null {
+export function parseParentPid(stat: string): number | null {
   const [, , parent] = stat.slice(stat.lastIndexOf(')')).split(' ');
   return parent !== undefined && /^[1-9]\d{0,9}$/.test(parent) ? Number(parent) : null;
 }

@@ -7,13 +7,13 @@ import type { Member } from '../../domain/kubernetes-nodes.ts';
 import type { CpuSample, Extensions, KubernetesNode, MachineStatus, Role } from '../../domain/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { normalizeId } from './etcd.ts';
+import { normalizeMemberId } from './etcd.ts';
 
 /**
  * Returns the Kubernetes version in a kubelet image's tag, with its "v". For a digest or a mirror's own tag it returns
  * null, because the version is never guessed.
  */
-export function versionOfImage(image: string): string | null {
+export function parseImageVersion(image: string): string | null {
   if (image.includes('@')) return null;
   const tag = image.slice(image.lastIndexOf('/') + 1).split(':')[1];
   const parsed = parse(tag);
@@ -21,7 +21,7 @@ export function versionOfImage(image: string): string | null {
 }
 
 /** Only the fields of `get TYPE -o json` that are used are described, so that the others are free to change. */
-const envelope = z.object({
+const resourceSchema = z.object({
   node: z.string().optional(),
   metadata: z.object({
     id: z.union([z.string(), z.number()]),
@@ -32,44 +32,44 @@ const envelope = z.object({
   spec: z.unknown(),
 });
 
-export type Resource = z.infer<typeof envelope>;
+export type TalosResource = z.infer<typeof resourceSchema>;
 
 /** Returns null if the object is not a resource. */
-export function asResource(object: unknown): Resource | null {
-  const parsed = envelope.safeParse(object);
+export function parseResource(object: unknown): TalosResource | null {
+  const parsed = resourceSchema.safeParse(object);
   return parsed.success ? parsed.data : null;
 }
 
 /** Converts one node's resources of one type into a value. It throws a ZodError for unexpected data. */
-export type ResourceReader<T> = (resources: readonly Resource[]) => T;
+export type ResourceReader<T> = (resources: readonly TalosResource[]) => T;
 
 /** External text is sanitised as it is parsed. */
-export const text = z.string().transform(sanitizeLine);
+export const textSchema = z.string().transform(sanitizeLine);
 
 /** External messages are also stripped of secrets. */
-export const messageText = z.string().transform(sanitizeMessage);
+export const messageSchema = z.string().transform(sanitizeMessage);
 
 /** Returns the resource of a type that a node has only one of. @throws Error if there is none */
-export function first(resources: readonly Resource[]): Resource {
+export function requireFirstResource(resources: readonly TalosResource[]): TalosResource {
   const [resource] = resources;
   if (!resource) throw new Error('no resource');
   return resource;
 }
 
-const machineStatusSpec = z.object({
-  stage: text,
+const machineStatusSchema = z.object({
+  stage: textSchema,
   status: z.object({
     ready: z.boolean(),
     unmetConditions: z
-      .array(z.object({ name: text, reason: messageText }))
+      .array(z.object({ name: textSchema, reason: messageSchema }))
       .nullish()
       .transform((list) => list ?? []),
   }),
 });
 
 export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
-  const resource = first(resources);
-  const spec = machineStatusSpec.parse(resource.spec);
+  const resource = requireFirstResource(resources);
+  const spec = machineStatusSchema.parse(resource.spec);
   const changedAt = ['booting', 'running'].includes(spec.stage) ? null : parseTimestamp(resource.metadata.updated);
   return {
     ...(changedAt !== null && { changedAt }),
@@ -81,53 +81,55 @@ export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
 };
 
 /** `init` is the first control plane of an old cluster, and now counts as an ordinary control plane. */
-const machineType = z.enum(['controlplane', 'worker', 'init', 'unknown']);
+const machineTypeSchema = z.enum(['controlplane', 'worker', 'init', 'unknown']);
 
 /** Returns null for a machine in maintenance mode, which has no type yet. */
 export function parseMachineRole(type: string): Role | null {
-  const parsed = machineType.safeParse(type);
+  const parsed = machineTypeSchema.safeParse(type);
   if (!parsed.success || parsed.data === 'unknown') return null;
   return parsed.data === 'worker' ? 'worker' : 'controlplane';
 }
 
 export const readMachineType: ResourceReader<Role> = (resources) => {
-  const role = parseMachineRole(z.string().parse(first(resources).spec));
+  const role = parseMachineRole(z.string().parse(requireFirstResource(resources).spec));
   if (!role) throw new Error('the machine has no type yet');
   return role;
 };
 
 export const readHostname: ResourceReader<string> = (resources) =>
-  z.object({ hostname: text }).parse(first(resources).spec).hostname;
+  z.object({ hostname: textSchema }).parse(requireFirstResource(resources).spec).hostname;
 
 export const readIdentity: ResourceReader<string> = (resources) =>
-  z.object({ nodeId: text }).parse(first(resources).spec).nodeId;
+  z.object({ nodeId: textSchema }).parse(requireFirstResource(resources).spec).nodeId;
 
 /** Reads the version from the image in `get kubeletspec`, or from 1.14 on in `get kubeletstatus`. */
 export const readKubernetesVersion: ResourceReader<string | null> = (resources) =>
-  versionOfImage(z.object({ image: text }).parse(first(resources).spec).image);
+  parseImageVersion(z.object({ image: textSchema }).parse(requireFirstResource(resources).spec).image);
 
 export const readKubernetesNode: ResourceReader<KubernetesNode | null> = (resources) => {
   const [resource] = resources;
   if (!resource) return null;
-  const spec = z.object({ nodename: text, nodeReady: z.boolean(), unschedulable: z.boolean() }).parse(resource.spec);
+  const spec = z
+    .object({ nodename: textSchema, nodeReady: z.boolean(), unschedulable: z.boolean() })
+    .parse(resource.spec);
   return { name: spec.nodename, ready: spec.nodeReady, cordoned: spec.unschedulable };
 };
 
 export const readEtcdMemberId: ResourceReader<string | null> = (resources) => {
   const [resource] = resources;
-  return resource ? normalizeId(z.object({ memberID: text }).parse(resource.spec).memberID) : null;
+  return resource ? normalizeMemberId(z.object({ memberID: textSchema }).parse(resource.spec).memberID) : null;
 };
 
-const extensionSpec = z.object({
+const extensionSchema = z.object({
   metadata: z.object({
-    name: text,
-    version: text,
+    name: textSchema,
+    version: textSchema,
     author: z.string().nullish(),
     extraInfo: z.string().nullish(),
   }),
 });
 /** These rows are listed as extensions but are not real ones (docs/dev/talos.md, "Reading"). */
-const virtualExtensions = new Set(['schematic', 'modules.dep']);
+const pseudoExtensionNames = new Set(['schematic', 'modules.dep']);
 
 /** Returns true if the ID is the hash of this text, and nothing in the text could confuse a terminal. */
 export const isMatchingSchematic = (id: string | null, contents: string): boolean =>
@@ -135,34 +137,34 @@ export const isMatchingSchematic = (id: string | null, contents: string): boolea
 
 /** An Image Factory adds a row with the schematic's ID, its own address and, since Talos 1.7, the text. */
 export const readExtensions: ResourceReader<Extensions> = (resources) => {
-  const rows = resources.map((resource) => extensionSpec.parse(resource.spec).metadata);
+  const rows = resources.map((resource) => extensionSchema.parse(resource.spec).metadata);
   const { version: schematic = null, author, extraInfo } = rows.find((row) => row.name === 'schematic') ?? {};
   const factory = /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1];
   return {
     schematic,
     ...(extraInfo && isMatchingSchematic(schematic, extraInfo) && { contents: extraInfo }),
     ...(factory && { factory }),
-    list: rows.filter((row) => !virtualExtensions.has(row.name)).map(({ name, version }) => ({ name, version })),
+    list: rows.filter((row) => !pseudoExtensionNames.has(row.name)).map(({ name, version }) => ({ name, version })),
   };
 };
 
-const seconds = z.number().nonnegative();
-const cpuSpec = z.object({
+const secondsSchema = z.number().nonnegative();
+const cpuStatSchema = z.object({
   cpuTotal: z.object({
-    user: seconds,
-    nice: seconds,
-    system: seconds,
-    idle: seconds,
-    iowait: seconds,
-    irq: seconds,
-    softIrq: seconds,
-    steal: seconds,
+    user: secondsSchema,
+    nice: secondsSchema,
+    system: secondsSchema,
+    idle: secondsSchema,
+    iowait: secondsSchema,
+    irq: secondsSchema,
+    softIrq: secondsSchema,
+    steal: secondsSchema,
   }),
 });
 
 export const readCpu: ResourceReader<CpuSample> = (resources) => {
-  const resource = first(resources);
-  const total = cpuSpec.parse(resource.spec).cpuTotal;
+  const resource = requireFirstResource(resources);
+  const total = cpuStatSchema.parse(resource.spec).cpuTotal;
   const totalSeconds = Object.values(total).reduce((sum, part) => sum + part, 0);
   return {
     version: Number(resource.metadata.version),
@@ -172,20 +174,20 @@ export const readCpu: ResourceReader<CpuSample> = (resources) => {
   };
 };
 
-const memberSpec = z.object({
+const memberSchema = z.object({
   // These become arguments of talosctl (`-n`), so only addresses are accepted.
   addresses: z
     .array(z.string())
     .nullish()
     .transform((list) => (list ?? []).filter((address) => isIP(address) !== 0)),
-  hostname: text,
+  hostname: textSchema,
   machineType: z.string(),
-  nodeId: text,
+  nodeId: textSchema,
 });
 
 export const readMembers: ResourceReader<readonly Member[]> = (resources) =>
   resources.map((resource) => {
-    const spec = memberSpec.parse(resource.spec);
+    const spec = memberSchema.parse(resource.spec);
     return {
       nodeId: spec.nodeId,
       hostname: spec.hostname,
@@ -195,13 +197,13 @@ export const readMembers: ResourceReader<readonly Member[]> = (resources) =>
   });
 
 export const readClusterName: ResourceReader<string> = (resources) =>
-  z.object({ clusterName: text }).parse(first(resources).spec).clusterName;
+  z.object({ clusterName: textSchema }).parse(requireFirstResource(resources).spec).clusterName;
 
 /** No recorded output has a diagnostic, so this follows pkg/machinery/resources/runtime/diagnostic.go. */
-const spec = z.object({
-  message: messageText,
+const diagnosticSchema = z.object({
+  message: messageSchema,
   details: z
-    .array(messageText)
+    .array(messageSchema)
     .nullish()
     .transform((list) => list ?? []),
 });
@@ -210,5 +212,5 @@ export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources
   resources.map(({ metadata, spec: rawSpec }) => ({
     id: sanitizeLine(String(metadata.id)),
     since: parseTimestamp(metadata.created),
-    ...spec.parse(rawSpec),
+    ...diagnosticSchema.parse(rawSpec),
   }));

@@ -15,36 +15,36 @@ export interface HiddenValue {
 export type PlaceholderSecrets = ReadonlyMap<string, HiddenValue>;
 
 /** Names are limited to these characters, so that a placeholder is plain text anywhere in YAML. */
-export const placeholders = /<secret ([\w./-]+)>/g;
+export const placeholderPattern = /<secret ([\w./-]+)>/g;
 
 export const formatPlaceholder = (name: string): string => `<secret ${name}>`;
 
-const partOfOne = /<\s*secret|\bsecret\s+[\w./-]+>/i;
+const partialPlaceholderPattern = /<\s*secret|\bsecret\s+[\w./-]+>/i;
 
 /** Returns true if a text could be mistaken for a placeholder, or for part of one. */
-export const resemblesPlaceholder = (text: string): boolean => partOfOne.test(text);
+export const isPlaceholderLike = (text: string): boolean => partialPlaceholderPattern.test(text);
 
-const fewest = 4;
+const minPlaceholderFragmentLength = 4;
 
 /** Returns true if an edited value contains an incomplete placeholder, such as `<secret machine.tok`. */
 export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets): boolean {
-  const rest = value.replace(placeholders, '').trim();
-  if (partOfOne.test(rest)) return true;
-  if (rest.length < fewest || !/[<>]/.test(rest)) return false;
+  const rest = value.replace(placeholderPattern, '').trim();
+  if (partialPlaceholderPattern.test(rest)) return true;
+  if (rest.length < minPlaceholderFragmentLength || !/[<>]/.test(rest)) return false;
   return [...secrets.keys()].some((name) => {
     const whole = formatPlaceholder(name);
     return whole.startsWith(rest) || whole.endsWith(rest) || rest.includes(`${name}>`) || rest.includes(`<${name}`);
   });
 }
 
-interface Part {
+interface TextRange {
   readonly start: number;
   readonly end: number;
 }
 
 /** The ranges exclude the line break. */
-export function findYamlComments(text: string): readonly Part[] {
-  const comments: Part[] = [];
+export function findYamlComments(text: string): readonly TextRange[] {
+  const comments: TextRange[] = [];
   let at = 0;
   let isScalar = false;
   for (const token of new YAML.Lexer().lex(text)) {
@@ -64,7 +64,7 @@ export function findYamlComments(text: string): readonly Part[] {
 const minSubstringMatchLength = 8;
 
 /** The matcher returns true if a comment quotes one of these secrets, or a line of one. */
-function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) => boolean {
+function createSecretMatcher(hidden: readonly HiddenValue[]): (comment: string) => boolean {
   const lines = new Set(hidden.flatMap(({ value }) => String(value).split('\n')).map((line) => line.trim()));
   lines.delete('');
   const long = hidden
@@ -77,7 +77,7 @@ function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) =>
 }
 
 /** This matches a commented-out field up to its value. */
-const field = /^#[#\s-]*["']?([\w.-]+)["']?:(?:\s+|$)/;
+const commentedFieldPattern = /^#[#\s-]*["']?([\w.-]+)["']?:(?:\s+|$)/;
 
 /** `authorizationConfig` and the like hold settings, not secrets. */
 const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWith('Config');
@@ -86,26 +86,29 @@ const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWit
  * Finds the parts of comments that hold one of the `hidden` secrets, or look like a secret. A commented-out field keeps
  * its name.
  */
-export function secretComments(text: string, hidden: readonly HiddenValue[]): readonly Part[] {
-  const quotes = createQuoteFinder(hidden);
+export function findSecretsInComments(text: string, hidden: readonly HiddenValue[]): readonly TextRange[] {
+  const containsSecret = createSecretMatcher(hidden);
   const isSecret = (part: string): boolean =>
-    quotes(part) || resemblesPlaceholder(part) || part.split(/["'\s]+/).some(isLikelySecret) || isLikelySecret(part);
+    containsSecret(part) ||
+    isPlaceholderLike(part) ||
+    part.split(/["'\s]+/).some(isLikelySecret) ||
+    isLikelySecret(part);
   /** This is the indent of the secret field above. Lines that are indented further belong to it. */
-  let above = Number.POSITIVE_INFINITY;
+  let secretIndent = Number.POSITIVE_INFINITY;
 
   /** Returns null if the comment has no secret. */
-  function secretIn(comment: string): number | null {
-    const [name = '', key = ''] = field.exec(comment) ?? [];
+  function findSecretStart(comment: string): number | null {
+    const [name = '', key = ''] = commentedFieldPattern.exec(comment) ?? [];
     const indent = /^#\s*(?:- +)*/.exec(comment)?.[0].length ?? 0;
-    if (indent > above) return indent;
+    if (indent > secretIndent) return indent;
     const isField = isSecretField(key);
-    above = isField ? indent : Number.POSITIVE_INFINITY;
+    secretIndent = isField ? indent : Number.POSITIVE_INFINITY;
     if (!(isField || isSecret(comment))) return null;
     return isSecret(name) ? indent : Math.max(name.length, indent);
   }
 
   return findYamlComments(text).flatMap(({ start, end }) => {
-    const at = secretIn(text.slice(start, end));
+    const at = findSecretStart(text.slice(start, end));
     return at === null || start + at >= end ? [] : [{ start: start + at, end }];
   });
 }
@@ -122,10 +125,10 @@ export interface EditedText {
   readonly lineBefore: (line: number) => number;
 }
 
-const countBreaks = (text: string): number => text.split('\n').length - 1;
+const countLineBreaks = (text: string): number => text.split('\n').length - 1;
 
 /** The edits may be in any order. An edit that starts inside another is skipped. */
-export function applyEdits(text: string, edits: readonly TextEdit[]): EditedText {
+export function applyTextEdits(text: string, edits: readonly TextEdit[]): EditedText {
   const parts: string[] = [];
   /** This records the line at which each edit starts in the new text, and how many lines it adds. */
   const moves: { readonly line: number; readonly breaks: number; readonly more: number }[] = [];
@@ -133,19 +136,19 @@ export function applyEdits(text: string, edits: readonly TextEdit[]): EditedText
   for (const edit of edits.toSorted((one, other) => one.start - other.start)) {
     if (edit.start < at) continue;
     const between = text.slice(at, edit.start);
-    line += countBreaks(between);
-    const breaks = countBreaks(edit.text);
-    moves.push({ line, breaks, more: breaks - countBreaks(text.slice(edit.start, edit.end)) });
+    line += countLineBreaks(between);
+    const breaks = countLineBreaks(edit.text);
+    moves.push({ line, breaks, more: breaks - countLineBreaks(text.slice(edit.start, edit.end)) });
     line += breaks;
     parts.push(between, edit.text);
     at = edit.end;
   }
   return {
     text: `${parts.join('')}${text.slice(at)}`,
-    lineBefore: (wanted) =>
+    lineBefore: (newLine) =>
       moves.reduce(
-        (before, move) => before - Math.min(Math.max(wanted - move.line, 0), move.breaks, Math.max(move.more, 0)),
-        wanted,
+        (before, move) => before - Math.min(Math.max(newLine - move.line, 0), move.breaks, Math.max(move.more, 0)),
+        newLine,
       ),
   };
 }

@@ -6,35 +6,35 @@ import {
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { first, type Resource, type ResourceReader, text } from './resources.ts';
+import { type ResourceReader, requireFirstResource, type TalosResource, textSchema } from './resources.ts';
 import { readKernelArguments, splitKernelArguments } from './upgrade-resources.ts';
 
-const optional = z
+const optionalTextSchema = z
   .string()
   .nullish()
   .transform((value) => (value ? sanitizeLine(value) : null));
-const flag = z
+const optionalBooleanSchema = z
   .boolean()
   .nullish()
   .transform((value) => value ?? null);
-const list = z
-  .array(text)
+const textListSchema = z
+  .array(textSchema)
   .nullish()
   .transform((values) => values ?? []);
 
-const stateSpec = z.object({
+const securityStateSchema = z.object({
   secureBoot: z.boolean(),
-  bootedWithUKI: flag,
-  moduleSignatureEnforced: flag,
-  selinuxState: optional,
-  fipsState: optional,
-  ukiSigningKeyFingerprint: optional,
-  pcrSigningKeyFingerprint: optional,
+  bootedWithUKI: optionalBooleanSchema,
+  moduleSignatureEnforced: optionalBooleanSchema,
+  selinuxState: optionalTextSchema,
+  fipsState: optionalTextSchema,
+  ukiSigningKeyFingerprint: optionalTextSchema,
+  pcrSigningKeyFingerprint: optionalTextSchema,
 });
 
 /** Reads all fields of `get securitystate`. */
-export const readSecurity: ResourceReader<SecurityState> = (resources) => {
-  const spec = stateSpec.parse(first(resources).spec);
+export const readFullSecurityState: ResourceReader<SecurityState> = (resources) => {
+  const spec = securityStateSchema.parse(requireFirstResource(resources).spec);
   return {
     secureBoot: spec.secureBoot,
     bootedWithUki: spec.bootedWithUKI,
@@ -53,26 +53,26 @@ export const readKernelProtection: ResourceReader<KernelProtection> = (resources
 /** Parses the output of `read /proc/cmdline`. */
 export const parseKernelProtection = (line: string): KernelProtection => kernelProtection(splitKernelArguments(line));
 
-const getResourceName = ({ metadata }: Resource): string => sanitizeLine(String(metadata.id));
+const getResourceName = ({ metadata }: TalosResource): string => sanitizeLine(String(metadata.id));
 
-const volumeSpec = z.object({
-  type: optional,
-  phase: text,
-  encryptionProvider: optional,
-  configuredEncryptionKeys: list,
-  encryptionFailedSyncs: list,
+const volumeSchema = z.object({
+  type: optionalTextSchema,
+  phase: textSchema,
+  encryptionProvider: optionalTextSchema,
+  configuredEncryptionKeys: textListSchema,
+  encryptionFailedSyncs: textListSchema,
 });
 
 /** A machine boots from these partitions, or learns from them how the others are encrypted. */
-const neverEncrypted = ['EFI', 'BIOS', 'BOOT', 'META'];
+const unencryptablePartitions = ['EFI', 'BIOS', 'BOOT', 'META'];
 
 /** Reads partitions and disks from `get volumestatus` (Talos 1.8+). Directories inherit their encryption. */
-export const readEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
+export const readVolumeEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
-    const spec = volumeSpec.parse(resource.spec);
+    const spec = volumeSchema.parse(resource.spec);
     const name = getResourceName(resource);
     const isOnDisk = spec.type === null || spec.type === 'partition' || spec.type === 'disk';
-    if (!isOnDisk || neverEncrypted.includes(name)) return [];
+    if (!isOnDisk || unencryptablePartitions.includes(name)) return [];
     return {
       name,
       provider: spec.encryptionProvider === 'none' ? null : spec.encryptionProvider,
@@ -82,14 +82,14 @@ export const readEncryption: ResourceReader<readonly VolumeEncryption[]> = (reso
     };
   });
 
-const mountSpec = z.object({ encrypted: z.boolean(), encryptionProviders: list });
+const mountSchema = z.object({ encrypted: z.boolean(), encryptionProviders: textListSchema });
 
 /** Before Talos 1.8, `get mounts` lists which of Talos's own partitions are mounted. */
 export const readMountEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
-    const { encrypted, encryptionProviders } = mountSpec.parse(resource.spec);
+    const { encrypted, encryptionProviders } = mountSchema.parse(resource.spec);
     const name = getResourceName(resource);
-    if (neverEncrypted.includes(name)) return [];
+    if (unencryptablePartitions.includes(name)) return [];
     const provider = encrypted ? encryptionProviders.join(', ') || 'encrypted' : null;
     return { name, provider, keys: [], failedKeys: [], isReady: true };
   });

@@ -1,18 +1,18 @@
 import type { Service } from '../../domain/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { getFirstCellLine, type Row, readDuration } from './table.ts';
+import { getFirstCellLine, parseGoDuration, type TalosctlRow } from './table.ts';
 
 /**
  * Talos never health-checks these services (internal/app/machined/pkg/system/services), but 1.7.7 and 1.8.0 to 1.8.3
  * report "Fail" for them once they have started.
  */
-const unchecked = /^(ext-|dashboard$)/;
+const uncheckedServicePattern = /^(ext-|dashboard$)/;
 
-const healths: readonly Service['health'][] = ['OK', 'Fail', '?'];
+const healthValues: readonly Service['health'][] = ['OK', 'Fail', '?'];
 
 /** LAST CHANGE holds an age, such as "2m3s ago". */
-function changedAt(cell: string, now: number): number | null {
-  const age = cell.endsWith(' ago') ? readDuration(cell.slice(0, -4)) : null;
+function parseLastChange(cell: string, now: number): number | null {
+  const age = cell.endsWith(' ago') ? parseGoDuration(cell.slice(0, -4)) : null;
   return age === null ? null : now - age;
 }
 
@@ -20,22 +20,22 @@ function changedAt(cell: string, now: number): number | null {
  * Parses a row of `talosctl service`, or returns null for an invalid row, such as part of a multi-line message. `now`
  * is the time of reading, in ms since the epoch.
  */
-export function readService(row: Row, now: number): Service | null {
+export function parseServiceRow(row: TalosctlRow, now: number): Service | null {
   const id = sanitizeLine(row.SERVICE ?? '');
   const state = sanitizeLine(row.STATE ?? '');
-  const health = healths.find((one) => one === row.HEALTH);
+  const health = healthValues.find((one) => one === row.HEALTH);
   if (!/^[\w.-]+$/.test(id) || !/^[A-Z][A-Za-z]*$/.test(state) || health === undefined) return null;
   return {
     id,
     state,
-    health: unchecked.test(id) ? '?' : health,
+    health: uncheckedServicePattern.test(id) ? '?' : health,
     message: sanitizeMessage(row['LAST EVENT'] ?? ''),
-    changedAt: changedAt(row['LAST CHANGE'] ?? '', now),
+    changedAt: parseLastChange(row['LAST CHANGE'] ?? '', now),
   };
 }
 
 /** Any three columns start a row, so that an unrecognised row is not absorbed into the message above it. */
-const rowStart = /^\S+ {3,}\S+ {3,}\S/;
+const rowStartPattern = /^\S+ {3,}\S+ {3,}\S/;
 
 /** The first lines of a message say enough. */
 const maxMessageLines = 10;
@@ -44,13 +44,13 @@ const maxMessageLines = 10;
  * Puts each message of `talosctl service` on one line, because a list of errors spans several. A truncated last line
  * stays separate, because there is no way to know which row it belongs to.
  */
-export function withWholeMessages(text: string): string {
+export function joinMultilineMessages(text: string): string {
   const lines = text.split('\n');
   const last = lines.pop() ?? '';
   const whole: string[][] = [];
   let row: string[] | null = null;
   for (const line of lines) {
-    if (rowStart.test(line)) {
+    if (rowStartPattern.test(line)) {
       row = [line.trimEnd()];
       whole.push(row);
     } else if (row === null) whole.push([line]);
@@ -68,17 +68,17 @@ export interface ServiceEvent {
   readonly at: number | null;
 }
 
-const event = /^(?:EVENTS)?\s+\[([^\]]*)\]: (.*?)(?: \(([^()]*) ago\))?$/;
+const eventLinePattern = /^(?:EVENTS)?\s+\[([^\]]*)\]: (.*?)(?: \(([^()]*) ago\))?$/;
 
 /**
  * Parses the EVENTS rows of `talosctl service ID`, newest first. Other lines are skipped, because a message may contain
  * line breaks. Events have ages, so `now` must be the time of reading, in ms since the epoch.
  */
-export function readServiceEvents(stdout: string, now: number): readonly ServiceEvent[] {
+export function parseServiceEventLines(stdout: string, now: number): readonly ServiceEvent[] {
   return stdout.split('\n').flatMap((line) => {
-    const [, state, message, age] = event.exec(line) ?? [];
+    const [, state, message, age] = eventLinePattern.exec(line) ?? [];
     if (state === undefined || message === undefined) return [];
-    const duration = age === undefined ? null : readDuration(age);
+    const duration = age === undefined ? null : parseGoDuration(age);
     return [
       {
         state: sanitizeLine(state),

@@ -1,28 +1,28 @@
 /** Holds a row's cells by column name. A column that the table lacks is undefined. */
-export type Row = Readonly<Record<string, string | undefined>>;
+export type TalosctlRow = Readonly<Record<string, string | undefined>>;
 
 /** talosctl 1.15 and newer escape unprintable characters. Codes below 256 and invalid UTF-8 get two digits. */
-const escapes = /\\x([0-9a-f]{2})|\\u([0-9a-f]{4})|\\U(00(?:0[0-9a-f]|10)[0-9a-f]{4})/g;
+const escapePattern = /\\x([0-9a-f]{2})|\\u([0-9a-f]{4})|\\U(00(?:0[0-9a-f]|10)[0-9a-f]{4})/g;
 /** Go prints these characters unescaped (unicode.IsPrint). */
-const printable = /[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
-const firstNoAscii = 0x80;
+const printablePattern = /[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
+const firstNonAsciiCode = 0x80;
 
 /**
  * Restores a cell as the node sent it. From 1.15 on, talosctl escapes cells even with `rawOutputEnvironment`. Literal
  * backslashes are not escaped, so an escape for a printable character must be literal text.
  */
-export function unescapedCell(cell: string): string {
+export function unescapeCell(cell: string): string {
   if (!cell.includes('\\')) return cell;
-  return cell.replace(escapes, (printed, byte?: string, short?: string, long?: string) => {
+  return cell.replace(escapePattern, (printed, byte?: string, short?: string, long?: string) => {
     const code = Number.parseInt(byte ?? short ?? long ?? '', 16);
     const character = String.fromCodePoint(code);
-    if (!printable.test(character)) return character;
-    return byte !== undefined && code >= firstNoAscii ? '\ufffd' : printed;
+    if (!printablePattern.test(character)) return character;
+    return byte !== undefined && code >= firstNonAsciiCode ? '\ufffd' : printed;
   });
 }
 
 /** Older talosctl versions print a message's further lines separately, and those are skipped too. */
-export const getFirstCellLine = (cell: string): string => unescapedCell(cell).split('\n', 1).join();
+export const getFirstCellLine = (cell: string): string => unescapeCell(cell).split('\n', 1).join();
 
 interface Column {
   readonly name: string;
@@ -30,7 +30,7 @@ interface Column {
 }
 
 /** Column names may contain single spaces (RAFT INDEX). Columns are three or more apart in every version. */
-function readHeader(line: string): readonly Column[] {
+function parseHeader(line: string): readonly Column[] {
   return [...line.matchAll(/\S+(?: \S+)*/g)].map((match) => ({ name: match[0], start: match.index }));
 }
 
@@ -41,41 +41,41 @@ function readHeader(line: string): readonly Column[] {
  * The header must start with one of `firstColumns` (some single-node output lacks NODE). Returns null if there is no
  * header.
  */
-export function readTable(text: string, firstColumns: readonly string[]): readonly Row[] | null {
+export function parseTalosctlTable(text: string, firstColumns: readonly string[]): readonly TalosctlRow[] | null {
   const lines = text.split('\n');
   const headerAt = lines.findIndex((line) => firstColumns.some((name) => line.startsWith(`${name} `) || line === name));
   if (headerAt === -1) return null;
-  const header = readHeader(lines[headerAt] ?? '');
+  const header = parseHeader(lines[headerAt] ?? '');
   let columns = header;
   return lines
     .slice(headerAt + 1)
     .filter((line) => line.trim() !== '')
     .map((line) => {
-      columns = [header, columns].find((one) => isBelow(line, one)) ?? setAnew(line, header);
-      return readRow(line, columns);
+      columns = [header, columns].find((one) => isAlignedWithColumns(line, one)) ?? realignColumns(line, header);
+      return parseRow(line, columns);
     });
 }
 
 /** No two columns of talosctl are closer than this. */
-const gap = 2;
+const minColumnGap = 2;
 
-function isBelow(line: string, [, ...others]: readonly Column[]): boolean {
+function isAlignedWithColumns(line: string, [, ...others]: readonly Column[]): boolean {
   const cell = createCodePointSlicer(line);
-  return others.every(({ start }) => cell(start - gap, start).trim() === '');
+  return others.every(({ start }) => cell(start - minColumnGap, start).trim() === '');
 }
 
 /** After a message with a line break, tabwriter recomputes its column widths from the remaining rows. */
-function setAnew(line: string, header: readonly Column[]): readonly Column[] {
+function realignColumns(line: string, header: readonly Column[]): readonly Column[] {
   const cells = [...line.matchAll(/\S+(?: {1,2}\S+)*/g)].slice(0, header.length);
   if (cells.length < header.length) return header;
   const starts = cells.map(({ index }) => [...line.slice(0, index)].length);
   return header.map((column, index) => ({ ...column, start: starts[index] ?? column.start }));
 }
 
-function readRow(line: string, columns: readonly Column[]): Row {
+function parseRow(line: string, columns: readonly Column[]): TalosctlRow {
   const cell = createCodePointSlicer(line);
   return Object.fromEntries(
-    columns.map((column, index) => [column.name, unescapedCell(cell(column.start, columns[index + 1]?.start).trim())]),
+    columns.map((column, index) => [column.name, unescapeCell(cell(column.start, columns[index + 1]?.start).trim())]),
   );
 }
 
@@ -87,25 +87,25 @@ function createCodePointSlicer(line: string): (start: number, end: number | unde
 }
 
 /** Returns the cells in order, for a table with unknown columns, two of which may have the same name. */
-export function readCells(
+export function parseTableCells(
   text: string,
   firstColumns: readonly string[],
 ): { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | null {
   const lines = text.split('\n');
   const headerAt = lines.findIndex((line) => firstColumns.some((name) => line.startsWith(`${name} `)));
   if (headerAt === -1) return null;
-  const columns = readHeader(lines[headerAt] ?? '');
+  const columns = parseHeader(lines[headerAt] ?? '');
   const rows = lines
     .slice(headerAt + 1)
     .filter((line) => line.trim() !== '')
     .map((line) => {
       const cell = createCodePointSlicer(line);
-      return columns.map(({ start }, at) => unescapedCell(cell(start, columns[at + 1]?.start).trim()));
+      return columns.map(({ start }, at) => unescapeCell(cell(start, columns[at + 1]?.start).trim()));
     });
   return { columns: columns.map(({ name }) => name), rows };
 }
 
-const unitMs: Readonly<Record<string, number>> = {
+const msByUnit: Readonly<Record<string, number>> = {
   h: 3_600_000,
   m: 60_000,
   s: 1000,
@@ -116,12 +116,12 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 /** Parses a duration such as "51h59m46s" or "1.5s" into ms. Returns null for any other text. */
-export function readDuration(text: string): number | null {
+export function parseGoDuration(text: string): number | null {
   if (text === '0' || text === '0s') return 0;
   if (!/^(\d+(\.\d+)?(h|m|s|ms|µs|us|ns))+$/.test(text)) return null;
   let total = 0;
   for (const [, amount = '', unit = ''] of text.matchAll(/(\d+(?:\.\d+)?)(h|ms|m|µs|us|ns|s)/g)) {
-    total += Number(amount) * (unitMs[unit] ?? 0);
+    total += Number(amount) * (msByUnit[unit] ?? 0);
   }
   return total;
 }

@@ -1,8 +1,14 @@
 import type { StepName } from '../../domain/run/progress.ts';
 import { isInstallerFailure } from './upgrade-problems.ts';
-import { addProblem, beginWith, type Handlers, setRunningStepText, type UpgradeParserState } from './upgrade-steps.ts';
+import {
+  addUpgradeProblem,
+  setRunningStepText,
+  startStepWithText,
+  type UpgradeLineHandlers,
+  type UpgradeParserState,
+} from './upgrade-steps.ts';
 
-type ClientKind =
+type ClientLineKind =
   | 'pulled'
   | 'installer'
   | 'installer ended'
@@ -13,14 +19,14 @@ type ClientKind =
   | 'uncordon';
 
 /** While the installer runs, even lines that look like talosctl's count as its output. Returns true if so. */
-function isOfInstaller(state: UpgradeParserState, words: string): boolean {
+function consumeInstallerOutput(state: UpgradeParserState, words: string): boolean {
   if (state.steps.running() !== 'install' || state.generation === 'legacy') return false;
   state.steps.say('install', words);
   return true;
 }
 
 /** Handles the work that talosctl does itself, from 1.13 on. */
-export function clientHandlers(state: UpgradeParserState): Handlers<ClientKind> {
+export function createClientLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<ClientLineKind> {
   return {
     pulled({ words }, at) {
       if (state.generation === 'legacy' || state.command.action === 'reboot') return;
@@ -28,7 +34,7 @@ export function clientHandlers(state: UpgradeParserState): Handlers<ClientKind> 
       state.steps.begin('install', at);
     },
     installer({ words }) {
-      isOfInstaller(state, words);
+      consumeInstallerOutput(state, words);
     },
     'installer ended'({ code }, at) {
       if (state.steps.running() !== 'install' || state.generation === 'legacy') return;
@@ -42,38 +48,38 @@ export function clientHandlers(state: UpgradeParserState): Handlers<ClientKind> 
       }
     },
     cordon({ words }, at) {
-      if (!isOfInstaller(state, words)) beginWith(state, 'drain', words, at);
+      if (!consumeInstallerOutput(state, words)) startStepWithText(state, 'drain', words, at);
     },
     pod({ namespace, name, fate, reason, words }, at) {
-      if (isOfInstaller(state, words) || state.steps.hasEnded('drain')) return;
-      beginWith(state, 'drain', words, at);
+      if (consumeInstallerOutput(state, words) || state.steps.hasEnded('drain')) return;
+      startStepWithText(state, 'drain', words, at);
       if (fate === 'gone') state.evictions.remove(namespace, name);
       else if (fate === 'asked') state.evictions.ask(namespace, name, at);
       else state.evictions.refuse(namespace, name, reason ?? '', at);
     },
     drained({ words }, at) {
-      if (isOfInstaller(state, words) || state.steps.hasEnded('drain')) return;
+      if (consumeInstallerOutput(state, words) || state.steps.hasEnded('drain')) return;
       state.steps.say('drain', words);
       state.steps.finish('drain', at);
       state.steps.begin('reboot', at);
       state.evictions.clear();
     },
     'awaits ready'({ words }, at) {
-      if (isOfInstaller(state, words)) return;
+      if (consumeInstallerOutput(state, words)) return;
       if (!state.isPostCheckPassed) {
         state.problems.add('given up', 'talosctl no longer waits for the node to come back', true);
       }
-      beginWith(state, 'uncordon', words, at);
+      startStepWithText(state, 'uncordon', words, at);
     },
     uncordon({ isDone, words }, at) {
-      if (isOfInstaller(state, words)) return;
-      beginWith(state, 'uncordon', words, at);
+      if (consumeInstallerOutput(state, words)) return;
+      startStepWithText(state, 'uncordon', words, at);
       if (isDone) state.steps.finish('uncordon', at);
     },
   };
 }
 
-type NodeKind =
+type NodeLineKind =
   | 'request'
   | 'phase'
   | 'sequence'
@@ -85,7 +91,7 @@ type NodeKind =
   | 'post check';
 
 /** Other phases of a legacy upgrade count as stopping (from machined's "Upgrade" sequence and recordings). */
-const phaseSteps: Readonly<Record<string, StepName>> = {
+const legacyStepsByPhase: Readonly<Record<string, StepName>> = {
   drain: 'drain',
   upgrade: 'install',
   meta: 'reboot',
@@ -95,7 +101,7 @@ const phaseSteps: Readonly<Record<string, StepName>> = {
 };
 
 /** Pods are stopped before etcd is left (from machined's shutdown and reset sequences, and recordings). */
-const phasesOfEnd: Readonly<Record<string, StepName>> = {
+const shutdownStepsByPhase: Readonly<Record<string, StepName>> = {
   storeShutdown: 'drain',
   drain: 'drain',
   cleanup: 'drain',
@@ -104,32 +110,33 @@ const phasesOfEnd: Readonly<Record<string, StepName>> = {
   reset: 'wipe',
 };
 
-const isEnd = ({ command }: UpgradeParserState): boolean => command.action === 'shutdown' || command.action === 'reset';
+const isShutdownOrReset = ({ command }: UpgradeParserState): boolean =>
+  command.action === 'shutdown' || command.action === 'reset';
 
-function stepOfEnd(state: UpgradeParserState, phase: string): StepName {
-  const step = Object.hasOwn(phasesOfEnd, phase) ? (phasesOfEnd[phase] ?? 'stop') : 'stop';
+function getShutdownStep(state: UpgradeParserState, phase: string): StepName {
+  const step = Object.hasOwn(shutdownStepsByPhase, phase) ? (shutdownStepsByPhase[phase] ?? 'stop') : 'stop';
   if (phase === 'stopEverything' && state.command.action === 'reset') return 'wipe';
   return step === 'drain' && !state.command.isDrained ? 'stop' : step;
 }
 
 /** Returns the step that a phase belongs to, before the node has gone down. */
-function stepOfPhase(state: UpgradeParserState, phase: string): StepName {
+function getStepForPhase(state: UpgradeParserState, phase: string): StepName {
   const { command, generation } = state;
-  if (isEnd(state)) return stepOfEnd(state, phase);
+  if (isShutdownOrReset(state)) return getShutdownStep(state, phase);
   if (generation === 'client-driven' || command.action === 'reboot') return 'reboot';
-  return Object.hasOwn(phaseSteps, phase) ? (phaseSteps[phase] ?? 'stop') : 'stop';
+  return Object.hasOwn(legacyStepsByPhase, phase) ? (legacyStepsByPhase[phase] ?? 'stop') : 'stop';
 }
 
-function phaseBeforeDown(state: UpgradeParserState, phase: string, action: string, at: number): void {
-  const step = stepOfPhase(state, phase);
-  const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isEnd(state));
+function handlePhaseBeforeDown(state: UpgradeParserState, phase: string, action: string, at: number): void {
+  const step = getStepForPhase(state, phase);
+  const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isShutdownOrReset(state));
   if (action !== 'STOP') state.steps.begin(step, at);
   else if (isLast) state.steps.finish(step, at);
   // The phase after the installation has a different name in each version.
   if (action === 'STOP' && step === 'install') state.steps.begin('reboot', at);
 }
 
-function bootEvent(state: UpgradeParserState, name: string, action: string, at: number): void {
+function handleBootEvent(state: UpgradeParserState, name: string, action: string, at: number): void {
   if (action === 'START') state.steps.begin(name === 'startEverything' ? 'services' : 'boot', at);
 }
 
@@ -137,32 +144,32 @@ function bootEvent(state: UpgradeParserState, name: string, action: string, at: 
  * "unavailable" means that the node is going down only if it was told to, and before that it is a network problem.
  * Afterwards talosctl receives all events again, including those of the previous boot.
  */
-function goDown(state: UpgradeParserState, words: string, at: number): void {
+function handleGoingDown(state: UpgradeParserState, words: string, at: number): void {
   const isGoing = state.steps.hasBegun('reboot') || state.isSequenceDone;
   if (state.isAccepted && isGoing) state.steps.begin('down', at);
   setRunningStepText(state, words);
 }
 
 /** Handles the node's own events as talosctl follows them, in both legacy and client-driven upgrades. */
-export function nodeHandlers(state: UpgradeParserState): Handlers<NodeKind> {
+export function createNodeLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<NodeLineKind> {
   return {
     request({ isAccepted, words }, at) {
       state.isAccepted ||= isAccepted;
-      if (state.generation === 'client-driven') beginWith(state, 'reboot', words, at);
-      else if (isAccepted && !isEnd(state)) state.steps.finish('pull', at);
+      if (state.generation === 'client-driven') startStepWithText(state, 'reboot', words, at);
+      else if (isAccepted && !isShutdownOrReset(state)) state.steps.finish('pull', at);
     },
     phase({ name, action, words }, at) {
-      if (state.wasLost) bootEvent(state, name, action, at);
-      else phaseBeforeDown(state, name, action, at);
+      if (state.wasLost) handleBootEvent(state, name, action, at);
+      else handlePhaseBeforeDown(state, name, action, at);
       setRunningStepText(state, words);
     },
     sequence({ name, action, error, words }, at) {
       setRunningStepText(state, words);
       if (error === null) {
-        if (state.wasLost) bootEvent(state, name, action, at);
+        if (state.wasLost) handleBootEvent(state, name, action, at);
         return;
       }
-      addProblem(state, error);
+      addUpgradeProblem(state, error);
       // The node ends the phase before it reports the failure, and then boots its previous system.
       if (state.generation === 'legacy' && isInstallerFailure(error)) {
         state.steps.refute('install', at);
@@ -179,16 +186,16 @@ export function nodeHandlers(state: UpgradeParserState): Handlers<NodeKind> {
       setRunningStepText(state, words);
     },
     unavailable({ words }, at) {
-      goDown(state, words, at);
+      handleGoingDown(state, words, at);
       state.wasLost = state.steps.hasBegun('down');
     },
     'going down'({ words }, at) {
-      goDown(state, words, at);
+      handleGoingDown(state, words, at);
     },
     ready({ words }, at) {
-      if (isEnd(state)) {
+      if (isShutdownOrReset(state)) {
         state.isSequenceDone = true;
-        goDown(state, words, at);
+        handleGoingDown(state, words, at);
         return;
       }
       if (!state.wasLost) return;

@@ -1,7 +1,7 @@
 import { sanitizeMessage } from '../../text/sanitize.ts';
 
 /** This matches `name:"services" reason:"etcd not running"`, with one or two spaces and escaped quotes. */
-const condition = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
+const unmetConditionPattern = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
 
 /**
  * Shortens the machine status in a `talosctl upgrade` line to "BOOTING, waiting for: etcd not running". `unmet` holds
@@ -9,12 +9,12 @@ const condition = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
  */
 function describeStage(stage: string, ready: string, unmet: string): string {
   if (ready === 'true') return `${stage}, ready`;
-  const reasons = [...unmet.matchAll(condition)].map(([, reason = '']) => reason.replaceAll('\\"', '"'));
+  const reasons = [...unmet.matchAll(unmetConditionPattern)].map(([, reason = '']) => reason.replaceAll('\\"', '"'));
   return reasons.length === 0 ? `${stage}, not ready` : `${stage}, waiting for: ${reasons.join('; ')}`;
 }
 
 /** Describes a phase or sequence event from the node's machined. */
-interface NodeEvent {
+interface MachinedEvent {
   readonly name: string;
   readonly action: string;
   readonly words: string;
@@ -41,8 +41,8 @@ export type UpgradeLine =
   | { readonly kind: 'awaits ready'; readonly words: string }
   /** The node is being requested to act, or with `isAccepted` has accepted the request. */
   | { readonly kind: 'request'; readonly isAccepted: boolean; readonly words: string }
-  | ({ readonly kind: 'phase' } & NodeEvent)
-  | ({ readonly kind: 'sequence'; readonly error: string | null } & NodeEvent)
+  | ({ readonly kind: 'phase' } & MachinedEvent)
+  | ({ readonly kind: 'sequence'; readonly error: string | null } & MachinedEvent)
   | { readonly kind: 'stage'; readonly stage: string; readonly words: string }
   | { readonly kind: 'detail'; readonly words: string }
   | { readonly kind: 'unavailable'; readonly words: string }
@@ -53,10 +53,10 @@ export type UpgradeLine =
   | { readonly kind: 'aborted' }
   | { readonly kind: 'error'; readonly text: string };
 
-type Rule = readonly [pattern: RegExp, read: (match: readonly string[], words: string) => UpgradeLine];
+type LineRule = readonly [pattern: RegExp, read: (match: readonly string[], words: string) => UpgradeLine];
 
 /** These follow `"NODE": ` and come from the action tracker (Talos, cmd/talosctl/pkg/talos/action/node.go). */
-const trackerRules: readonly Rule[] = [
+const trackerLineRules: readonly LineRule[] = [
   [/^rpc error: /, (_, text) => ({ kind: 'error', text })],
   // Despite its text, talosctl prints this when the sequence starts.
   [/^error: reboot sequence completed$/, () => ({ kind: 'detail', words: 'stopping pods and services' })],
@@ -95,7 +95,7 @@ const trackerRules: readonly Rule[] = [
 ];
 
 /** These follow `NODE: ` and report the work of talosctl 1.13 and newer (its upgrade.go and nodedrain.go). */
-const clientRules: readonly Rule[] = [
+const clientLineRules: readonly LineRule[] = [
   [/^pulled image /, (_, words) => ({ kind: 'pulled', words })],
   [/^upgrade completed$/, () => ({ kind: 'installer ended', code: 0 })],
   [
@@ -135,7 +135,7 @@ const clientRules: readonly Rule[] = [
 ];
 
 /** These lines come from talosctl itself. Its warnings (version skew, deprecated flags) are harmless. */
-const ownRules: readonly Rule[] = [
+const unprefixedLineRules: readonly LineRule[] = [
   [/^New upgrade API is not available|^WARNING: Forcing use of legacy/, () => ({ kind: 'legacy' })],
   [/^Signal received, aborting/, () => ({ kind: 'aborted' })],
   [/^(?:error |error: |Error: |ERROR: |rpc error: )/, (_, text) => ({ kind: 'error', text })],
@@ -143,7 +143,7 @@ const ownRules: readonly Rule[] = [
   [/^\S*[^\s:] Upgrade request received /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
 ];
 
-function applyFirstMatchingRule(rules: readonly Rule[], text: string): UpgradeLine | null {
+function applyFirstMatchingRule(rules: readonly LineRule[], text: string): UpgradeLine | null {
   for (const [pattern, read] of rules) {
     const match = pattern.exec(text);
     if (match) return read(match, text);
@@ -152,22 +152,22 @@ function applyFirstMatchingRule(rules: readonly Rule[], text: string): UpgradeLi
 }
 
 /** A DNS name has at most 255 characters, which also bounds the search for its end. */
-const trackerLine = /^"[^"]{1,255}": (.*)$/;
-const clientLine = /^[^\s"]{1,255}: (.*)$/;
+const trackerLinePattern = /^"[^"]{1,255}": (.*)$/;
+const clientLinePattern = /^[^\s"]{1,255}: (.*)$/;
 
 /** Parses a further line of a multi-line installer message, which has no node prefix. */
-export function readInstallerLine(line: string): UpgradeLine | null {
+export function parseInstallerLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
-  return text === '' || clientLine.test(text) ? null : applyFirstMatchingRule(clientRules.slice(-1), text);
+  return text === '' || clientLinePattern.test(text) ? null : applyFirstMatchingRule(clientLineRules.slice(-1), text);
 }
 
 /** Returns null for a line that is harmless, empty or not understood. */
-export function readUpgradeLine(line: string): UpgradeLine | null {
+export function parseUpgradeLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
-  const own = applyFirstMatchingRule(ownRules, text);
+  const own = applyFirstMatchingRule(unprefixedLineRules, text);
   if (own || /^WARNING: |^Flag --/.test(text)) return own;
-  const tracked = trackerLine.exec(text);
-  if (tracked) return applyFirstMatchingRule(trackerRules, tracked[1] ?? '');
-  const client = clientLine.exec(text);
-  return client ? applyFirstMatchingRule(clientRules, client[1] ?? '') : null;
+  const tracked = trackerLinePattern.exec(text);
+  if (tracked) return applyFirstMatchingRule(trackerLineRules, tracked[1] ?? '');
+  const client = clientLinePattern.exec(text);
+  return client ? applyFirstMatchingRule(clientLineRules, client[1] ?? '') : null;
 }

@@ -1,6 +1,6 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import type { Eviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
-import { classify, essence } from '../failures.ts';
+import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
 /** Further problems would say nothing new. */
 const maxProblems = 20;
@@ -14,7 +14,7 @@ interface RawProblem {
 }
 
 /** Collects the errors that talosctl reports. */
-export interface UpgradeProblems {
+export interface UpgradeProblemCollector {
   /** `wasBegun` is false if the node has not been touched yet. */
   add(kind: ReportedProblemKind, text: string, wasBegun: boolean): void;
   /** Appends a continuation line to the error that was added last. */
@@ -23,7 +23,7 @@ export interface UpgradeProblems {
 }
 
 /** The first match wins. The patterns are loose, because server messages differ between versions. */
-const kinds: readonly (readonly [pattern: RegExp, kind: ReportedProblemKind])[] = [
+const problemKindRules: readonly (readonly [pattern: RegExp, kind: ReportedProblemKind])[] = [
   [/code = PermissionDenied|not authorized/, 'permission'],
   [/pull(ing)? (upgrade )?image|installer image|resolve reference|manifest unknown/, 'image'],
   [/^error (draining|cordoning) node|for drain: |error when evicting pod|when waiting for pod/, 'drain'],
@@ -33,25 +33,25 @@ const kinds: readonly (readonly [pattern: RegExp, kind: ReportedProblemKind])[] 
 ];
 
 /** Before Talos 1.13, the installer is the task "upgrade" in the node's sequence. */
-const failedInstaller = /task "upgrade" failed: (?:task "upgrade" failed: )?(.*)$/;
+const installerFailurePattern = /task "upgrade" failed: (?:task "upgrade" failed: )?(.*)$/;
 
-export const isInstallerFailure = (text: string): boolean => failedInstaller.test(text);
+export const isInstallerFailure = (text: string): boolean => installerFailurePattern.test(text);
 
 export function classifyUpgradeProblem(text: string): ReportedProblemKind {
   if (isInstallerFailure(text)) return 'install';
-  const matched = kinds.find(([pattern]) => pattern.test(text));
+  const matched = problemKindRules.find(([pattern]) => pattern.test(text));
   if (matched) return matched[1];
-  return classify(text).connection ? 'connection' : 'other';
+  return classifyFailure(text).connection ? 'connection' : 'other';
 }
 
 /** An old boot partition may have been sized for smaller images (siderolabs/talos#12551). */
-const spaceHint = (): string =>
+const getBootSpaceHint = (): string =>
   `the boot partition of nodes installed long ago can be too small for this image: see \`${talosctlLine('get', 'discoveredvolumes', '-n', 'NODE')}\``;
 
 /** talosctl reports only the installer's exit code. */
 const kernelLogHint = "the installer's output is in the node's kernel log until it reboots";
 
-const hints = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
+const getHintsByKind = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
   etcd: `see \`${talosctlLine('etcd', 'status')}\` and \`${talosctlLine('etcd', 'members')}\`: every member must be started and healthy`,
   image: `the tag, the name or the registry is wrong, or the node cannot reach it; try \`${talosctlLine('image', 'pull', 'IMAGE', '-n', 'NODE')}\``,
   permission: `an upgrade needs the role os:admin, a reboot os:operator; see \`${talosctlLine('config', 'info')}\``,
@@ -65,7 +65,7 @@ const hints = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
   other: null,
 });
 
-const wrappings: readonly RegExp[] = [
+const errorPrefixPatterns: readonly RegExp[] = [
   /^error (?:pulling upgrade image|during upgrade|checking Talos version compatibility|performing upgrade): /,
   /^error getting server versions: /,
   /^error from node \S{1,255}: /,
@@ -74,41 +74,45 @@ const wrappings: readonly RegExp[] = [
 ];
 
 /** Removes the prefixes that talosctl and gRPC add, and the backslashes that escape quotes. */
-function unwrapped(text: string): string {
-  const bare = wrappings.reduce((so, pattern) => essence(so.replace(pattern, '')), essence(text));
+function unwrapErrorText(text: string): string {
+  const bare = errorPrefixPatterns.reduce(
+    (rest, pattern) => stripErrorPrefixes(rest.replace(pattern, '')),
+    stripErrorPrefixes(text),
+  );
   return bare.replaceAll('\\', '');
 }
 
 /** Shortens the error to `cannot pull IMAGE: not found`, because the chain in between repeats the image. */
-function imageMessage(text: string): string {
+function formatImageError(text: string): string {
   const image = /image "([^"]{1,500})"/.exec(text)?.[1];
   const reason = text.slice(text.lastIndexOf(': ') + 2);
-  return image === undefined ? unwrapped(text) : `cannot pull ${image}: ${reason}`;
+  return image === undefined ? unwrapErrorText(text) : `cannot pull ${image}: ${reason}`;
 }
 
 /** If talosctl was killed during the drain, the error says nothing about the pods. */
-const isInterrupted = ({ kind, text }: RawProblem): boolean => kind === 'drain' && text.includes('context canceled');
+const isInterruptedDrain = ({ kind, text }: RawProblem): boolean =>
+  kind === 'drain' && text.includes('context canceled');
 
 function formatProblemMessage(recorded: RawProblem): string {
   const { kind, text } = recorded;
-  if (isInterrupted(recorded)) return 'it was killed while draining the node';
-  const installer = failedInstaller.exec(text)?.[1];
+  if (isInterruptedDrain(recorded)) return 'it was killed while draining the node';
+  const installer = installerFailurePattern.exec(text)?.[1];
   if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
-  const message = kind === 'image' ? imageMessage(text) : unwrapped(text);
+  const message = kind === 'image' ? formatImageError(text) : unwrapErrorText(text);
   return message.slice(0, maxMessageLength);
 }
 
 function getProblemHint(recorded: RawProblem): string | null {
   const { kind, text } = recorded;
-  if (isInterrupted(recorded)) return hints().aborted;
-  if (/no space left on device/.test(text)) return spaceHint();
+  if (isInterruptedDrain(recorded)) return getHintsByKind().aborted;
+  if (/no space left on device/.test(text)) return getBootSpaceHint();
   if (isInstallerFailure(text)) return kernelLogHint;
-  return kind === 'connection' ? classify(text).hint : hints()[kind];
+  return kind === 'connection' ? classifyFailure(text).hint : getHintsByKind()[kind];
 }
 
-const refusals: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];
+const refusalKinds: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];
 
-export function createUpgradeProblems(): UpgradeProblems {
+export function createProblemCollector(): UpgradeProblemCollector {
   const recorded: RawProblem[] = [];
   return {
     add(kind, errorText, wasBegun) {
@@ -126,7 +130,7 @@ export function createUpgradeProblems(): UpgradeProblems {
         kind: problem.kind,
         message: formatProblemMessage(problem),
         hint: getProblemHint(problem),
-        isRefusal: !problem.wasBegun && refusals.includes(problem.kind),
+        isRefusal: !problem.wasBegun && refusalKinds.includes(problem.kind),
       })),
   };
 }
@@ -138,7 +142,7 @@ const maxReasonLength = 300;
 const maxPodKeyLength = 2 * 253 + 1;
 
 /** Tracks the pods that a drain is evicting. */
-export interface Evictions {
+export interface EvictionTracker {
   ask(namespace: string, name: string, at: number): void;
   /** Removes a pod that is gone. */
   remove(namespace: string, name: string): void;
@@ -154,12 +158,12 @@ export interface Evictions {
  * kubectl's drain (k8s.io/kubectl, pkg/drain/drain.go) names pods as `error when evicting pods/"web" -n "default": …`
  * or `error when waiting for pod "web" in namespace "default" to terminate: …`. One line may contain several.
  */
-const named =
+const podErrorPattern =
   /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
 
 const getPodKey = (namespace: string, name: string) => `${namespace}/${name}`;
 
-export function createEvictions(): Evictions {
+export function createEvictionTracker(): EvictionTracker {
   const pods = new Map<string, Eviction>();
 
   function put(namespace: string, name: string, at: number, reason: string | null): void {
@@ -179,7 +183,7 @@ export function createEvictions(): Evictions {
     remove: (namespace, name) => pods.delete(getPodKey(namespace, name)),
     refuse: (namespace, name, reason, at) => put(namespace, name, at, reason),
     readError(text, at) {
-      const matched = [...text.matchAll(named)];
+      const matched = [...text.matchAll(podErrorPattern)];
       matched.forEach((match, index) => {
         const next = matched[index + 1]?.index ?? text.length;
         const reason = text.slice(match.index + match[0].length, next).replace(/(, |\])$/, '');

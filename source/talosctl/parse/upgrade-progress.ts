@@ -1,12 +1,18 @@
 import type { FollowedCommand, ReportedProgress } from '../../domain/run/progress.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
-import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
-import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
-import { classifyUpgradeProblem, createEvictions, createUpgradeProblems } from './upgrade-problems.ts';
-import { addProblem, createUpgradeSteps, type Handlers, isTouched, type UpgradeParserState } from './upgrade-steps.ts';
+import { createClientLineHandlers, createNodeLineHandlers } from './upgrade-handlers.ts';
+import { parseInstallerLine, parseUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
+import { classifyUpgradeProblem, createEvictionTracker, createProblemCollector } from './upgrade-problems.ts';
+import {
+  addUpgradeProblem,
+  createUpgradeStepTracker,
+  hasTouchedNode,
+  type UpgradeLineHandlers,
+  type UpgradeParserState,
+} from './upgrade-steps.ts';
 
 /** Assembles talosctl's lines into steps. */
-interface UpgradeReading {
+interface UpgradeLineProcessor {
   read(line: string, at: number): void;
   /** Takes a continuation line of a multi-line error. */
   goOn(text: string): void;
@@ -16,7 +22,7 @@ interface UpgradeReading {
 }
 
 /** Fails the step that an error points to. Most other errors leave open what happened to the node. */
-function failBy(state: UpgradeParserState, text: string, at: number): void {
+function failStepForError(state: UpgradeParserState, text: string, at: number): void {
   const kind = classifyUpgradeProblem(text);
   if (kind === 'image' || /^error pulling upgrade image: /.test(text)) state.steps.fail('pull', at);
   else if (kind === 'drain') state.steps.fail('drain', at);
@@ -27,31 +33,34 @@ function failBy(state: UpgradeParserState, text: string, at: number): void {
   if (kind === 'drain') state.evictions.readError(text, at);
 }
 
-function ownHandlers(state: UpgradeParserState, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
+function createGeneralLineHandlers(
+  state: UpgradeParserState,
+  startedAt: number,
+): UpgradeLineHandlers<'legacy' | 'aborted' | 'error'> {
   return {
     legacy() {
       // talosctl prints this before anything else happens, so a later line like it is not talosctl's own.
-      if (isTouched(state) || state.generation === 'legacy') return;
+      if (hasTouchedNode(state) || state.generation === 'legacy') return;
       state.generation = 'legacy';
-      state.steps = createUpgradeSteps({ ...state.command, generation: 'legacy' }, startedAt);
+      state.steps = createUpgradeStepTracker({ ...state.command, generation: 'legacy' }, startedAt);
     },
     aborted() {
-      state.problems.add('aborted', 'talosctl was stopped by a signal', isTouched(state));
+      state.problems.add('aborted', 'talosctl was stopped by a signal', hasTouchedNode(state));
     },
     error({ text }, at) {
       const isRepeated = /upgrade failed with exit code/.test(text) && state.steps.hasEnded('install');
-      if (!isRepeated) addProblem(state, text);
-      failBy(state, text, at);
+      if (!isRepeated) addUpgradeProblem(state, text);
+      failStepForError(state, text, at);
     },
   };
 }
 
-function createUpgradeReading(command: FollowedCommand, startedAt: number): UpgradeReading {
+function createLineProcessor(command: FollowedCommand, startedAt: number): UpgradeLineProcessor {
   const state: UpgradeParserState = {
     command,
-    evictions: createEvictions(),
-    problems: createUpgradeProblems(),
-    steps: createUpgradeSteps(command, startedAt),
+    evictions: createEvictionTracker(),
+    problems: createProblemCollector(),
+    steps: createUpgradeStepTracker(command, startedAt),
     generation: command.generation,
     isAccepted: false,
     wasLost: false,
@@ -59,10 +68,10 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
     isSequenceDone: false,
     isErrorOpen: false,
   };
-  const handlers: Handlers<UpgradeLine['kind']> = {
-    ...ownHandlers(state, startedAt),
-    ...clientHandlers(state),
-    ...nodeHandlers(state),
+  const handlers: UpgradeLineHandlers<UpgradeLine['kind']> = {
+    ...createGeneralLineHandlers(state, startedAt),
+    ...createClientLineHandlers(state),
+    ...createNodeLineHandlers(state),
   };
   const handle = (line: UpgradeLine, at: number) =>
     (handlers[line.kind] as (line: UpgradeLine, at: number) => void)(line, at);
@@ -70,8 +79,8 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
   return {
     read(line, at) {
       if (line.trim() !== '') state.isErrorOpen = false;
-      const isOfInstaller = state.generation === 'client-driven' && state.steps.running() === 'install';
-      const read = readUpgradeLine(line) ?? (isOfInstaller ? readInstallerLine(line) : null);
+      const isInstalling = state.generation === 'client-driven' && state.steps.running() === 'install';
+      const read = parseUpgradeLine(line) ?? (isInstalling ? parseInstallerLine(line) : null);
       if (read) handle(read, at);
     },
     goOn(text) {
@@ -80,7 +89,7 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
     end(unfinished, at) {
       for (const line of unfinished) {
         // Half an error still says what went wrong, but half a name or step would mislead.
-        const read = readUpgradeLine(line);
+        const read = parseUpgradeLine(line);
         if (read?.kind === 'error') handle(read, at);
       }
       state.steps.close(at);
@@ -100,7 +109,7 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
 const maxLineLength = 8192;
 
 /** Follows the output of `talosctl upgrade` or `reboot`, either live or from a file. */
-interface UpgradeProgress {
+interface UpgradeProgressParser {
   /** Accepts output in chunks of any length. `at` is the time of reading in ms, which becomes the steps' time. */
   push(stream: 'stdout' | 'stderr', text: string, at: number): void;
   /** Call this when talosctl has exited. It flushes the incomplete lines and ends any running step. */
@@ -109,28 +118,28 @@ interface UpgradeProgress {
 }
 
 /** `at` is the time at which talosctl was started, in ms. */
-export function createUpgradeProgress(command: FollowedCommand, at: number): UpgradeProgress {
-  const open = { stdout: '', stderr: '' };
-  const reading = createUpgradeReading(command, at);
+export function createUpgradeProgressParser(command: FollowedCommand, at: number): UpgradeProgressParser {
+  const partial = { stdout: '', stderr: '' };
+  const processor = createLineProcessor(command, at);
 
   function read(line: string, now: number): void {
     // Only the continuation lines of a multi-part error are indented.
-    if (/^[\t ]/.test(line)) reading.goOn(sanitizeMessage(line));
-    else reading.read(line, now);
+    if (/^[\t ]/.test(line)) processor.goOn(sanitizeMessage(line));
+    else processor.read(line, now);
   }
 
   return {
     push(stream, text, now) {
       // A carriage return also ends a line, because progress bars use them.
-      const lines = (open[stream] + text).split(/[\r\n]/);
-      open[stream] = (lines.pop() ?? '').slice(0, maxLineLength);
+      const lines = (partial[stream] + text).split(/[\r\n]/);
+      partial[stream] = (lines.pop() ?? '').slice(0, maxLineLength);
       for (const line of lines) read(line.slice(0, maxLineLength), now);
     },
     end(now) {
-      reading.end([open.stderr, open.stdout], now);
-      open.stderr = '';
-      open.stdout = '';
+      processor.end([partial.stderr, partial.stdout], now);
+      partial.stderr = '';
+      partial.stdout = '';
     },
-    progress: reading.progress,
+    progress: processor.progress,
   };
 }

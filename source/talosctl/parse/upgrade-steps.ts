@@ -7,13 +7,13 @@ import {
   type StepName,
 } from '../../domain/run/progress.ts';
 import type { UpgradeLine } from './upgrade-lines.ts';
-import { classifyUpgradeProblem, type Evictions, type UpgradeProblems } from './upgrade-problems.ts';
+import { classifyUpgradeProblem, type EvictionTracker, type UpgradeProblemCollector } from './upgrade-problems.ts';
 
 /** This is more characters than fit on one line of the screen. */
 const maxStepTextLength = 300;
 
 /** Tracks the steps of one command. A step never goes back to an earlier state. */
-interface UpgradeSteps {
+interface UpgradeStepTracker {
   /** Starts a step and ends those before it. Does nothing if the step has already started or does not exist. */
   begin(name: StepName, at: number): void;
   finish(name: StepName, at: number): void;
@@ -32,7 +32,7 @@ interface UpgradeSteps {
 }
 
 /** `at` is the time at which the command, and so its first step, was started. */
-export function createUpgradeSteps(command: FollowedCommand, at: number): UpgradeSteps {
+export function createUpgradeStepTracker(command: FollowedCommand, at: number): UpgradeStepTracker {
   const order = getProgressStepNames(command);
   const steps = new Map<StepName, ProgressStep>(
     order.map((name) => [name, { name, state: 'waiting', words: null, startedAt: null, endedAt: null }]),
@@ -91,16 +91,16 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
 
 type UpgradeLineOfKind<Kind extends UpgradeLine['kind']> = Extract<UpgradeLine, { readonly kind: Kind }>;
 
-export type Handlers<Kinds extends UpgradeLine['kind']> = {
+export type UpgradeLineHandlers<Kinds extends UpgradeLine['kind']> = {
   readonly [Kind in Kinds]: (line: UpgradeLineOfKind<Kind>, at: number) => void;
 };
 
 /** The line handlers accumulate their results in this mutable state. */
 export interface UpgradeParserState {
   readonly command: FollowedCommand;
-  readonly evictions: Evictions;
-  readonly problems: UpgradeProblems;
-  steps: UpgradeSteps;
+  readonly evictions: EvictionTracker;
+  readonly problems: UpgradeProblemCollector;
+  steps: UpgradeStepTracker;
   generation: Generation;
   /** This is true once the node has accepted the request. */
   isAccepted: boolean;
@@ -113,7 +113,7 @@ export interface UpgradeParserState {
 }
 
 /** The first step runs from the start, so only a later one counts. An error before that is a refusal. */
-export function isTouched({ isAccepted, steps }: UpgradeParserState): boolean {
+export function hasTouchedNode({ isAccepted, steps }: UpgradeParserState): boolean {
   const [, ...later] = steps.all();
   return isAccepted || later.some(({ state }) => state !== 'waiting');
 }
@@ -123,12 +123,12 @@ export function setRunningStepText(state: UpgradeParserState, words: string): vo
   if (running) state.steps.say(running, words);
 }
 
-export function beginWith(state: UpgradeParserState, name: StepName, words: string, at: number): void {
+export function startStepWithText(state: UpgradeParserState, name: StepName, words: string, at: number): void {
   state.steps.begin(name, at);
   if (!state.steps.hasEnded(name)) state.steps.say(name, words);
 }
 
-export function addProblem(state: UpgradeParserState, text: string): void {
-  state.problems.add(classifyUpgradeProblem(text), text, isTouched(state));
+export function addUpgradeProblem(state: UpgradeParserState, text: string): void {
+  state.problems.add(classifyUpgradeProblem(text), text, hasTouchedNode(state));
   state.isErrorOpen = true;
 }

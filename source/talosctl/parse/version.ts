@@ -2,16 +2,16 @@ import * as z from 'zod';
 import type { VersionInfo } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-const text = z.string().transform(sanitizeLine);
-const schema = z.object({
+const textSchema = z.string().transform(sanitizeLine);
+const versionOutputSchema = z.object({
   metadata: z.object({ hostname: z.string().optional() }).nullish(),
-  version: z.object({ tag: text, arch: text.optional() }),
-  platform: z.object({ name: text.optional() }).nullish(),
+  version: z.object({ tag: textSchema, arch: textSchema.optional() }),
+  platform: z.object({ name: textSchema.optional() }).nullish(),
 });
 
 /** Parses one object of `version --json`, or returns null if it is invalid. From 1.14 on, it names no node. */
-export function readVersion(object: unknown): { node: string | null; value: VersionInfo } | null {
-  const parsed = schema.safeParse(object);
+export function parseVersionObject(object: unknown): { node: string | null; value: VersionInfo } | null {
+  const parsed = versionOutputSchema.safeParse(object);
   if (!parsed.success) return null;
   const { metadata, version, platform } = parsed.data;
   return {

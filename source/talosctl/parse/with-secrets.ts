@@ -1,43 +1,44 @@
 import * as YAML from 'yaml';
-import { type ConfigurationParseError, readDocuments, yamlOptions } from './configuration-documents.ts';
-import { withPlainLines } from './editable-configuration.ts';
+import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
+import { normalizeLineEndings } from './editable-configuration.ts';
 import {
-  applyEdits,
+  applyTextEdits,
   type EditedText,
   findYamlComments,
   type HiddenValue,
   hasBrokenPlaceholder,
   type PlaceholderSecrets,
-  placeholders,
+  placeholderPattern,
   type TextEdit,
 } from './secret-placeholders.ts';
 
 /** Quotes a string so that every YAML parser reads it the same way. */
-const quoted = (text: string): string =>
+const toQuotedYaml = (text: string): string =>
   JSON.stringify(text).replace(
     /[\x7f-\x9f\u2028\u2029\ufeff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
 /** This matches a NAME=value pair that needs no quotes. */
-const plainVariable = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
+const plainVariablePattern = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
 
 const getSecretText = (secret: HiddenValue | undefined): string =>
   typeof secret?.value === 'string' ? secret.value : (secret?.source ?? '');
 
 /** This matches text that can appear unchanged in a block scalar. */
-const fitsBlock = /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
+const blockSafePattern =
+  /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
 
 /** Each secret is indented like the block. Returns null if one has characters that a block cannot hold. */
-function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
+function fillBlockPlaceholders(lines: string, secrets: PlaceholderSecrets): string | null {
   const indent = /^\n*( *)/.exec(lines)?.[1] ?? '';
-  let fits = true;
-  const text = lines.replace(placeholders, (_, name: string) => {
+  let isBlockSafe = true;
+  const text = lines.replace(placeholderPattern, (_, name: string) => {
     const value = getSecretText(secrets.get(name));
-    fits &&= fitsBlock.test(value);
+    isBlockSafe &&= blockSafePattern.test(value);
     return value.replace(/\n(?!\n)/g, `\n${indent}`);
   });
-  return fits ? text : null;
+  return isBlockSafe ? text : null;
 }
 
 /** Returns the edit that rewrites a scalar with its secrets filled in. */
@@ -55,20 +56,20 @@ function buildScalarEdit(
   if (whole?.source != null) {
     // Inside brackets, these characters would end an unquoted value.
     const needsQuotes = isInline && /^[^"'].*[,[\]{}]/.test(whole.source);
-    return { start, end, text: `${needsQuotes ? quoted(getSecretText(whole)) : whole.source}${rest}` };
+    return { start, end, text: `${needsQuotes ? toQuotedYaml(getSecretText(whole)) : whole.source}${rest}` };
   }
   if (scalar.type === 'BLOCK_LITERAL') {
     const first = text.indexOf('\n', start) + 1;
-    const lines = blockLines(text.slice(first, end), secrets);
+    const lines = fillBlockPlaceholders(text.slice(first, end), secrets);
     if (lines !== null) return { start: first, end, text: lines };
   }
-  const value = scalar.value.replace(placeholders, (_, one: string) => getSecretText(secrets.get(one)));
-  return { start, end, text: `${plainVariable.test(value) ? value : quoted(value)}${rest}` };
+  const value = scalar.value.replace(placeholderPattern, (_, one: string) => getSecretText(secrets.get(one)));
+  return { start, end, text: `${plainVariablePattern.test(value) ? value : toQuotedYaml(value)}${rest}` };
 }
 
 /** Returns the reason that a value's placeholders cannot be replaced, or null if they can. */
 function findPlaceholderError(value: string, secrets: PlaceholderSecrets): string | null {
-  const unknown = [...value.matchAll(placeholders)].find(([, name = '']) => !secrets.has(name));
+  const unknown = [...value.matchAll(placeholderPattern)].find(([, name = '']) => !secrets.has(name));
   if (unknown) return `${unknown[0]} does not exist: write it as it was, or type the value itself`;
   if (!hasBrokenPlaceholder(value, secrets)) return null;
   return 'a part of a <secret …> placeholder is missing: write it as it was, or type the value itself';
@@ -78,14 +79,14 @@ function findPlaceholderError(value: string, secrets: PlaceholderSecrets): strin
  * Puts the secrets from `toEditableConfiguration` back in place of their placeholders, even in comments. Everything
  * else is preserved, except line endings and a byte order mark. Errors never quote a secret.
  */
-export function withSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationParseError {
-  const text = withPlainLines(edited);
-  const read = readDocuments(text);
+export function restoreSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationParseError {
+  const text = normalizeLineEndings(edited);
+  const read = parseConfigDocuments(text);
   if ('reason' in read) return read;
   const counter = new YAML.LineCounter();
   const edits: TextEdit[] = [];
   let error: ConfigurationParseError | null = null;
-  for (const document of YAML.parseAllDocuments(text, { ...yamlOptions, lineCounter: counter })) {
+  for (const document of YAML.parseAllDocuments(text, { ...configYamlOptions, lineCounter: counter })) {
     YAML.visit(document, {
       Scalar(_, scalar, path) {
         const [start] = scalar.range ?? [0];
@@ -95,7 +96,7 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
           error = { reason, line: counter.linePos(start).line };
           return YAML.visit.BREAK;
         }
-        if (scalar.value.search(placeholders) < 0) return undefined;
+        if (scalar.value.search(placeholderPattern) < 0) return undefined;
         const isInline = path.some((one) => YAML.isCollection(one) && one.flow === true);
         edits.push(buildScalarEdit(scalar as YAML.Scalar<string>, text, isInline, secrets));
         return undefined;
@@ -106,10 +107,10 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
   const comments = findYamlComments(text).map(({ start, end }) => ({
     start,
     end,
-    text: text.slice(start, end).replace(placeholders, (whole, name: string) => {
+    text: text.slice(start, end).replace(placeholderPattern, (whole, name: string) => {
       const secret = secrets.get(name);
-      return secret ? (secret.source ?? quoted(getSecretText(secret))) : whole;
+      return secret ? (secret.source ?? toQuotedYaml(getSecretText(secret))) : whole;
     }),
   }));
-  return applyEdits(text, [...edits, ...comments]);
+  return applyTextEdits(text, [...edits, ...comments]);
 }

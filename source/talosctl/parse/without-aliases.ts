@@ -4,7 +4,7 @@ export const isMergeKey = ({ key }: YAML.Pair): boolean =>
   YAML.isScalar(key) && key.type === 'PLAIN' && key.value === '<<';
 
 /** A map's own fields override merged ones, and earlier merged fields override later ones. */
-function mergedFields(pairs: readonly YAML.Pair[]): YAML.Pair[] {
+function resolveMergeKeys(pairs: readonly YAML.Pair[]): YAML.Pair[] {
   const names = new Set(pairs.filter((pair) => !isMergeKey(pair)).map(({ key }) => String(key)));
   return pairs.flatMap((pair) => {
     if (!isMergeKey(pair)) return [pair];
@@ -16,8 +16,9 @@ function mergedFields(pairs: readonly YAML.Pair[]): YAML.Pair[] {
 }
 
 /** Aliases and merge keys are expanded and anchors dropped, because they do not work across documents. */
-export function withoutAliases(node: unknown, document: YAML.Document): unknown {
-  if (YAML.isPair(node)) return new YAML.Pair(withoutAliases(node.key, document), withoutAliases(node.value, document));
+export function cloneWithoutAliases(node: unknown, document: YAML.Document): unknown {
+  if (YAML.isPair(node))
+    return new YAML.Pair(cloneWithoutAliases(node.key, document), cloneWithoutAliases(node.value, document));
   if (!YAML.isNode(node)) return node;
   const source = YAML.isAlias(node) ? node.resolve(document) : node;
   if (!source) return node;
@@ -25,14 +26,14 @@ export function withoutAliases(node: unknown, document: YAML.Document): unknown 
   delete copy.anchor;
   Object.assign(copy, { comment: node.comment, commentBefore: node.commentBefore });
   if (YAML.isCollection(source) && YAML.isCollection(copy)) {
-    const items = source.items.map((item) => withoutAliases(item, document));
-    copy.items = YAML.isMap(source) ? mergedFields(items as YAML.Pair[]) : items;
+    const items = source.items.map((item) => cloneWithoutAliases(item, document));
+    copy.items = YAML.isMap(source) ? resolveMergeKeys(items as YAML.Pair[]) : items;
   }
   return copy;
 }
 
 /** Writes an alias's value on one line, so that it fits wherever the alias does. */
-export function aliasText(alias: YAML.Alias, document: YAML.Document): string {
+export function formatAliasInline(alias: YAML.Alias, document: YAML.Document): string {
   const format = (node: unknown): string => {
     if (YAML.isPair(node)) return `${format(node.key)}: ${format(node.value)}`;
     if (YAML.isMap(node)) return `{${node.items.map(format).join(', ')}}`;
@@ -43,5 +44,5 @@ export function aliasText(alias: YAML.Alias, document: YAML.Document): string {
     const isPlain = node.type === 'PLAIN' && /^[\w.+/~-]*$/.test(text);
     return isPlain ? text || 'null' : JSON.stringify(text);
   };
-  return format(withoutAliases(alias, document));
+  return format(cloneWithoutAliases(alias, document));
 }

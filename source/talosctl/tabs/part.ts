@@ -1,7 +1,7 @@
 import type { Reader } from '../reading.ts';
 
 /** The Talos minor versions, such as "1.8", that support a part. Nodes outside the range are not queried. */
-export interface Versions {
+export interface TalosVersionRange {
   readonly since?: string;
   readonly before?: string;
 }
@@ -10,17 +10,17 @@ export interface Versions {
  * One reading that a tab of the node screen shows. `args`, such as a path or a resource type, come from the user and
  * are appended to the command unchanged. The parser does not need to inspect them.
  */
-export interface ReadPart<T> extends Versions {
+export interface PolledPart<T> extends TalosVersionRange {
   readonly kind: 'read';
   readonly reader: (args: readonly string[]) => Reader<T>;
   /** A tab that polls faster skips this part until its value is this old, unless the user presses `r`. */
-  readonly holdsMs?: number;
+  readonly maxAgeMs?: number;
   /** This overrides the default timeout for a slow reading. */
   readonly timeoutMs?: number;
 }
 
 /** A part that streams while it is visible. Its output is folded into one value. */
-export interface StreamPart<T> extends Versions {
+export interface StreamPart<T> extends TalosVersionRange {
   readonly kind: 'stream';
   readonly command: (args: readonly string[]) => readonly string[];
   readonly initial: T;
@@ -32,7 +32,7 @@ export interface StreamPart<T> extends Versions {
 }
 
 /** A part that makes one call per item of another part. Pure functions fold the results into one value. */
-export interface EachPart<T> extends Versions {
+export interface PerItemPart<T> extends TalosVersionRange {
   readonly kind: 'each';
   /** The name of the part that provides the items. */
   readonly of: string;
@@ -44,11 +44,11 @@ export interface EachPart<T> extends Versions {
   put(value: T, itemId: string, result: unknown): T;
 }
 
-export type Part<T> = ReadPart<T> | StreamPart<T> | EachPart<T>;
+export type TabPart<T> = PolledPart<T> | StreamPart<T> | PerItemPart<T>;
 
-export function readPart<T>(
+export function createPolledPart<T>(
   reader: Reader<T> | ((args: readonly string[]) => Reader<T>),
-  rest: Versions & Pick<ReadPart<T>, 'holdsMs' | 'timeoutMs'> = {},
-): ReadPart<T> {
+  rest: TalosVersionRange & Pick<PolledPart<T>, 'maxAgeMs' | 'timeoutMs'> = {},
+): PolledPart<T> {
   return { kind: 'read', reader: typeof reader === 'function' ? reader : () => reader, ...rest };
 }

@@ -1,21 +1,21 @@
 import {
+  blankCell,
   type Cell,
   emptyLine,
-  isUncertain,
+  getBlankStyle,
+  getSgrTransition,
+  isWidthUncertain,
   type PaintedLine,
-  plainBlank,
-  type Style,
-  sgrBetween,
-  styleOfBlank,
+  type SgrStyle,
 } from './line.ts';
 
 /**
  * Writes cells in as few bytes as it can, using only VT100 sequences. It assumes that the terminal starts in the plain
  * style with the cursor at an unknown position.
  */
-class Pen {
+class CellWriter {
   #bytes = '';
-  #style: Style = '';
+  #style: SgrStyle = '';
   #row = -1;
   /** This is -1 if unknown, which includes past the last column, where terminals differ. */
   #column = -1;
@@ -34,22 +34,23 @@ class Pen {
   /** Moves right to a column. A small gap is crossed by rewriting its cells, which takes fewer bytes. */
   moveOver(row: number, column: number, between: readonly Cell[]): void {
     const isCheap =
-      between.length <= 4 && between.every(({ glyph, style }) => glyph.length === 1 && this.#shows(glyph, style));
+      between.length <= 4 &&
+      between.every(({ glyph, style }) => glyph.length === 1 && this.#canKeepStyle(glyph, style));
     const isNear = this.#row === row && this.#column === column - between.length && this.#column >= 0;
     if (isNear && isCheap) for (const cell of between) this.write(cell);
     else this.moveTo(row, column);
   }
 
   write({ glyph, style }: Cell, width = 1): void {
-    if (!this.#shows(glyph, style)) this.setStyle(style);
+    if (!this.#canKeepStyle(glyph, style)) this.setStyle(style);
     this.#bytes += glyph;
     this.#column += width;
     // Some terminals wrap immediately after the last column and others do not, so the position is unknown.
-    if (this.#column >= this.#columns || isUncertain(glyph, width)) this.#column = -1;
+    if (this.#column >= this.#columns || isWidthUncertain(glyph, width)) this.#column = -1;
   }
 
-  setStyle(style: Style): void {
-    this.#bytes += sgrBetween(this.#style, style);
+  setStyle(style: SgrStyle): void {
+    this.#bytes += getSgrTransition(this.#style, style);
     this.#style = style;
   }
 
@@ -74,27 +75,27 @@ class Pen {
   }
 
   /** Returns whether the glyph looks right in the current style. Only some attributes are visible on a blank. */
-  #shows(glyph: string, style: Style): boolean {
-    return style === this.#style || (glyph === ' ' && style === styleOfBlank(this.#style));
+  #canKeepStyle(glyph: string, style: SgrStyle): boolean {
+    return style === this.#style || (glyph === ' ' && style === getBlankStyle(this.#style));
   }
 
   #buildMove(row: number, column: number): string {
     const absolute = `\x1b[${row === 0 ? '' : row + 1}${column === 0 ? '' : `;${column + 1}`}H`;
     if (this.#column < 0 || this.#row < 0) return absolute;
-    if (row === this.#row + 1) return shorter(`\x1bE${right(column)}`, absolute);
+    if (row === this.#row + 1) return pickShorter(`\x1bE${cursorRightSequence(column)}`, absolute);
     if (row !== this.#row) return absolute;
     const by = column - this.#column;
-    const relative = by >= 0 ? right(by) : '\b'.repeat(-by);
-    return shorter(shorter(relative, `\r${right(column)}`), absolute);
+    const relative = by >= 0 ? cursorRightSequence(by) : '\b'.repeat(-by);
+    return pickShorter(pickShorter(relative, `\r${cursorRightSequence(column)}`), absolute);
   }
 }
 
-function right(columns: number): string {
+function cursorRightSequence(columns: number): string {
   if (columns === 0) return '';
   return columns === 1 ? '\x1b[C' : `\x1b[${columns}C`;
 }
 
-const shorter = (one: string, other: string): string => (one.length <= other.length ? one : other);
+const pickShorter = (one: string, other: string): string => (one.length <= other.length ? one : other);
 
 /** A block of rows that has moved since the last frame, as when following a log. */
 interface MovedRows {
@@ -106,7 +107,7 @@ interface MovedRows {
 }
 
 /** A scroll costs about 20 bytes, so rewriting is cheaper for rows that changed in only a few cells. */
-const fewestRows = 2;
+const minScrolledRows = 2;
 
 /**
  * Finds the largest block of rows that moved together, or null if it is too small. The caller compares byte counts to
@@ -115,9 +116,9 @@ const fewestRows = 2;
 function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLine[]): MovedRows | null {
   const rows = after.length;
   const changed = after.map((line, row) => line.text !== before[row]?.text);
-  if (changed.filter(Boolean).length <= fewestRows) return null;
+  if (changed.filter(Boolean).length <= minScrolledRows) return null;
   let best: MovedRows | null = null;
-  let bestCount = fewestRows - 1;
+  let bestCount = minScrolledRows - 1;
   for (let up = 1 - rows; up < rows; up++) {
     let count = 0;
     let first = 0;
@@ -148,64 +149,64 @@ export interface Frame {
 const minEraseLength = 3;
 
 /** Returns the output that turns one frame into another of the same size. */
-export function difference(before: Frame, after: Frame): string {
-  const written = linesBetween(before, after, new Pen(after.columns));
+export function diffFrames(before: Frame, after: Frame): string {
+  const written = writeChangedLines(before, after, new CellWriter(after.columns));
   const moved = written === '' ? null : findMovedRows(before.lines, after.lines);
   if (moved === null) return written;
   const { top, bottom, up } = moved;
-  const pen = new Pen(after.columns);
-  pen.scroll(top, bottom, up);
+  const writer = new CellWriter(after.columns);
+  writer.scroll(top, bottom, up);
   const lines = before.lines.map((line, row) => {
     if (row < top || row > bottom) return line;
     const from = row + up;
     return from < top || from > bottom ? emptyLine : (before.lines[from] ?? emptyLine);
   });
-  const scrolled = linesBetween({ ...before, lines }, after, pen);
+  const scrolled = writeChangedLines({ ...before, lines }, after, writer);
   return scrolled.length < written.length ? scrolled : written;
 }
 
-function linesBetween(before: Frame, after: Frame, pen: Pen): string {
+function writeChangedLines(before: Frame, after: Frame, writer: CellWriter): string {
   for (const [row, line] of after.lines.entries()) {
     const shown = before.lines[row] ?? emptyLine;
     if (shown.text === line.text) continue;
-    if (shown.isUncertain || line.isUncertain) writeWhole(pen, row, line);
-    else writeChanges(pen, row, shown, line);
+    if (shown.isUncertain || line.isUncertain) rewriteLine(writer, row, line);
+    else writeChangedCells(writer, row, shown, line);
   }
-  return pen.finish();
+  return writer.finish();
 }
 
 /** The positions of the line's characters are uncertain, so the whole line is erased and rewritten. */
-function writeWhole(pen: Pen, row: number, line: PaintedLine): void {
-  pen.moveTo(row, 0);
-  pen.erase();
+function rewriteLine(writer: CellWriter, row: number, line: PaintedLine): void {
+  writer.moveTo(row, 0);
+  writer.erase();
   for (const [column, cell] of line.cells.entries()) {
     if (cell.glyph === '') continue;
-    pen.moveTo(row, column);
-    pen.write(cell, widthAt(line, column));
+    writer.moveTo(row, column);
+    writer.write(cell, getGlyphWidth(line, column));
   }
 }
 
-function writeChanges(pen: Pen, row: number, before: PaintedLine, after: PaintedLine): void {
-  let behind = 0;
+function writeChangedCells(writer: CellWriter, row: number, before: PaintedLine, after: PaintedLine): void {
+  let nextColumn = 0;
   let hasWritten = false;
   for (let column = 0; column < after.cells.length; column++) {
-    const cell = after.cells[column] ?? plainBlank;
-    const shown = before.cells[column] ?? plainBlank;
+    const cell = after.cells[column] ?? blankCell;
+    const shown = before.cells[column] ?? blankCell;
     if (cell.glyph === '' || (cell.glyph === shown.glyph && cell.style === shown.style)) continue;
-    if (!hasWritten || column > behind) pen.moveOver(row, column, after.cells.slice(behind, column));
+    if (!hasWritten || column > nextColumn) writer.moveOver(row, column, after.cells.slice(nextColumn, column));
     hasWritten = true;
-    const width = widthAt(after, column);
-    pen.write(cell, width);
-    behind = column + width;
+    const width = getGlyphWidth(after, column);
+    writer.write(cell, width);
+    nextColumn = column + width;
   }
   const [end, shownEnd] = [after.cells.length, before.cells.length];
   if (shownEnd <= end) return;
-  pen.moveOver(row, end, after.cells.slice(behind, end));
-  if (shownEnd - end >= minEraseLength) pen.erase();
-  else for (let column = end; column < shownEnd; column++) pen.write(plainBlank);
+  writer.moveOver(row, end, after.cells.slice(nextColumn, end));
+  if (shownEnd - end >= minEraseLength) writer.erase();
+  else for (let column = end; column < shownEnd; column++) writer.write(blankCell);
 }
 
-function widthAt({ cells }: PaintedLine, column: number): number {
+function getGlyphWidth({ cells }: PaintedLine, column: number): number {
   let width = 1;
   while (cells[column + width]?.glyph === '') width++;
   return width;

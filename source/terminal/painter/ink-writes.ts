@@ -13,26 +13,26 @@ export type InkWrite =
   | { readonly kind: 'other' };
 
 /** Before each frame, Ink erases either the previous frame, from the bottom row up, or the whole screen. */
-const erased = /^(?:(?:\x1b\[2K(?:\x1b\[1A)?)+\x1b\[G|\x1b\[1;1H\x1b\[J)/;
+const erasePrefixPattern = /^(?:(?:\x1b\[2K(?:\x1b\[1A)?)+\x1b\[G|\x1b\[1;1H\x1b\[J)/;
 
-const synchronizedMarks = ['\x1b[?2026h', '\x1b[?2026l'];
-export const entering = '\x1b[?1049h';
-export const hideCursor = '\x1b[?25l';
-export const showCursor = '\x1b[?25h';
-export const leaving = '\x1b[?1049l';
-const mode = /^\x1b\[\?(?:25|2004)[hl]$/;
-const notSgr = /\x1b(?!\[[\d;]*m)/;
+const syncUpdateSequences = ['\x1b[?2026h', '\x1b[?2026l'];
+export const enterAltScreenSequence = '\x1b[?1049h';
+export const hideCursorSequence = '\x1b[?25l';
+export const showCursorSequence = '\x1b[?25h';
+export const leaveAltScreenSequence = '\x1b[?1049l';
+const modeSwitchPattern = /^\x1b\[\?(?:25|2004)[hl]$/;
+const nonSgrEscapePattern = /\x1b(?!\[[\d;]*m)/;
 
 /**
  * Ink 8 without `incrementalRendering` writes its frames whole (build/log-update.js, `createStandard`, and
  * `renderInteractiveFrame` of build/ink.js).
  */
-export function readInkWrite(bytes: string): InkWrite {
-  if (bytes === '' || synchronizedMarks.includes(bytes)) return { kind: 'needless' };
-  if (bytes === entering) return { kind: 'enter' };
-  if (bytes === leaving) return { kind: 'leave' };
-  if (mode.test(bytes)) return { kind: 'mode' };
-  const text = bytes.replace(erased, '');
+export function classifyInkWrite(bytes: string): InkWrite {
+  if (bytes === '' || syncUpdateSequences.includes(bytes)) return { kind: 'needless' };
+  if (bytes === enterAltScreenSequence) return { kind: 'enter' };
+  if (bytes === leaveAltScreenSequence) return { kind: 'leave' };
+  if (modeSwitchPattern.test(bytes)) return { kind: 'mode' };
+  const text = bytes.replace(erasePrefixPattern, '');
   if (text === '') return { kind: 'needless' };
-  return notSgr.test(text) ? { kind: 'other' } : { kind: 'frame', rows: text.split('\n') };
+  return nonSgrEscapePattern.test(text) ? { kind: 'other' } : { kind: 'frame', rows: text.split('\n') };
 }

@@ -1,22 +1,22 @@
-import { type Style, sgrBetween, withSgr } from './line.ts';
-import { type PlacedText, plainRow } from './plain-row.ts';
+import { applySgr, getSgrTransition, type SgrStyle } from './line.ts';
+import { type PositionedText, renderPlainRow } from './plain-row.ts';
 
 /** The parts used here of Ink's `Output` class (build/output.js), which collects a frame before rendering it. */
 export interface InkOutput {
   readonly width: number;
   readonly height: number;
   readonly operations: readonly (
-    | Write
-    | { readonly type: 'clip'; readonly clip: Partial<Clip> }
+    | WriteOperation
+    | { readonly type: 'clip'; readonly clip: Partial<ClipRect> }
     | { readonly type: 'unclip' }
   )[];
-  write(x: number, y: number, text: string, options: Pick<Write, 'transformers'>): void;
-  clip(clip: Partial<Clip>): void;
+  write(x: number, y: number, text: string, options: Pick<WriteOperation, 'transformers'>): void;
+  clip(clip: Partial<ClipRect>): void;
   unclip(): void;
   get(): { readonly output: string; readonly height: number };
 }
 
-interface Write {
+interface WriteOperation {
   readonly type: 'write';
   readonly x: number;
   readonly y: number;
@@ -26,7 +26,7 @@ interface Write {
 }
 
 /** The bounds are half-open. A bound that Ink omits is unlimited. */
-interface Clip {
+interface ClipRect {
   readonly x1: number;
   readonly x2: number;
   readonly y1: number;
@@ -35,20 +35,20 @@ interface Clip {
 
 export type InkOutputClass = new (size: Pick<InkOutput, 'width' | 'height'>) => InkOutput;
 
-interface Row {
+interface OutputRow {
   /** Rows that render identically have the same key. */
   key: string;
-  readonly pieces: PlacedText[];
+  readonly pieces: PositionedText[];
 }
 
 /** This holds a few screens, enough for a scrolling log or a page that the user returns to. */
 const maxCachedRows = 300;
 
 const { NEGATIVE_INFINITY: min, POSITIVE_INFINITY: max } = Number;
-const everywhere: Clip = { x1: min, x2: max, y1: min, y2: max };
+const unboundedClip: ClipRect = { x1: min, x2: max, y1: min, y2: max };
 
 /** Ink may pass an open bound as undefined. */
-function within(outer: Clip, { x1 = min, x2 = max, y1 = min, y2 = max }: Partial<Clip>): Clip {
+function intersectClips(outer: ClipRect, { x1 = min, x2 = max, y1 = min, y2 = max }: Partial<ClipRect>): ClipRect {
   return {
     x1: Math.max(outer.x1, x1),
     x2: Math.min(outer.x2, x2),
@@ -57,21 +57,25 @@ function within(outer: Clip, { x1 = min, x2 = max, y1 = min, y2 = max }: Partial
   };
 }
 
-const sgr = /\x1b\[([\d;]*)m/g;
+const sgrPattern = /\x1b\[([\d;]*)m/g;
 
 /** Each returned line starts in the style in which the previous one ended. */
 function splitStyledLines(text: string): readonly string[] {
   if (!text.includes('\n')) return [text];
-  let style: Style = '';
+  let style: SgrStyle = '';
   return text.split('\n').map((line) => {
-    const begun = sgrBetween('', style) + line;
-    for (const [, parameters = ''] of line.matchAll(sgr)) style = withSgr(style, parameters);
-    return begun;
+    const styledLine = getSgrTransition('', style) + line;
+    for (const [, parameters = ''] of line.matchAll(sgrPattern)) style = applySgr(style, parameters);
+    return styledLine;
   });
 }
 
 /** Lines outside the clip are skipped. */
-function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: Clip): void {
+function addWriteToRows(
+  rows: readonly OutputRow[],
+  { x, y, text, transformers }: WriteOperation,
+  clip: ClipRect,
+): void {
   if (clip.x1 >= clip.x2) return;
   for (const [index, line] of splitStyledLines(text).entries()) {
     const row = rows[y + index];
@@ -82,14 +86,14 @@ function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: 
   }
 }
 
-function collectRows({ operations, height }: InkOutput): readonly Row[] {
-  const rows = Array.from({ length: height }, (): Row => ({ key: '', pieces: [] }));
-  const clips = [everywhere];
+function collectRows({ operations, height }: InkOutput): readonly OutputRow[] {
+  const rows = Array.from({ length: height }, (): OutputRow => ({ key: '', pieces: [] }));
+  const clips = [unboundedClip];
   for (const operation of operations) {
-    const clip = clips.at(-1) ?? everywhere;
-    if (operation.type === 'clip') clips.push(within(clip, operation.clip));
+    const clip = clips.at(-1) ?? unboundedClip;
+    if (operation.type === 'clip') clips.push(intersectClips(clip, operation.clip));
     else if (operation.type === 'unclip') clips.pop();
-    else addTo(rows, operation, clip);
+    else addWriteToRows(rows, operation, clip);
   }
   return rows;
 }
@@ -99,27 +103,27 @@ function collectRows({ operations, height }: InkOutput): readonly Row[] {
  * renders only new rows, and leaves to Ink only those with wide or combining characters.
  */
 export function keepRows(Output: InkOutputClass): void {
-  const makeAll = Output.prototype.get as InkOutput['get'];
-  const made = new Map<string, string>();
-  let madeFor = 0;
+  const originalGet = Output.prototype.get as InkOutput['get'];
+  const cache = new Map<string, string>();
+  let cachedWidth = 0;
 
-  function byInk(pieces: readonly PlacedText[], width: number): string {
+  function renderWithInk(pieces: readonly PositionedText[], width: number): string {
     const output = new Output({ width, height: 1 });
     for (const { x, styled, clip } of pieces) {
       output.clip({ x1: clip.x1, x2: clip.x2 });
       output.write(x, 0, styled, { transformers: [] });
       output.unclip();
     }
-    return makeAll.call(output).output;
+    return originalGet.call(output).output;
   }
 
   Output.prototype.get = function get(this: InkOutput) {
     const { width } = this;
-    if (madeFor !== width || made.size > maxCachedRows) made.clear();
-    madeFor = width;
+    if (cachedWidth !== width || cache.size > maxCachedRows) cache.clear();
+    cachedWidth = width;
     const texts = collectRows(this).map(({ key, pieces }) => {
-      const text = made.get(key) ?? plainRow(pieces, width) ?? byInk(pieces, width);
-      made.set(key, text);
+      const text = cache.get(key) ?? renderPlainRow(pieces, width) ?? renderWithInk(pieces, width);
+      cache.set(key, text);
       return text;
     });
     return { output: texts.join('\n'), height: texts.length };

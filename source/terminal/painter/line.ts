@@ -1,14 +1,14 @@
-import { isPlain } from '../../text/plain.ts';
-import { displayWidth, graphemes } from '../../text/width.ts';
+import { isSingleWidthText } from '../../text/plain.ts';
+import { displayWidth, splitGraphemes } from '../../text/width.ts';
 
 /**
  * A cell's style as SGR (Select Graphic Rendition) parameters in canonical order, e.g. "1;31" for bold red. The empty
  * string is the terminal's default style.
  */
-export type Style = string;
+export type SgrStyle = string;
 
 /** Each pair turns an attribute on and off. Bold and faint share one off code. */
-const attributes: readonly (readonly [on: string, off: string])[] = [
+const sgrAttributeCodes: readonly (readonly [on: string, off: string])[] = [
   ['1', '22'],
   ['2', '22'],
   ['3', '23'],
@@ -28,19 +28,22 @@ interface ParsedStyle {
   readonly background: string;
 }
 
-const plain: ParsedStyle = { attributes: new Set(), foreground: '', background: '' };
+const plainStyle: ParsedStyle = { attributes: new Set(), foreground: '', background: '' };
 
 /** The parameters after 38 or 48 are either `5;N` or `2;R;G;B`. */
-const colourLengths: Readonly<Record<string, number>> = { 5: 2, 2: 4 };
+const parameterCountByColourMode: Readonly<Record<string, number>> = { 5: 2, 2: 4 };
 
-function withParameter(parsed: ParsedStyle, parameter: string): ParsedStyle {
-  if (parameter === '' || Number(parameter) === 0) return plain;
-  if (attributes.some(([on]) => on === parameter)) {
+function applySgrParameter(parsed: ParsedStyle, parameter: string): ParsedStyle {
+  if (parameter === '' || Number(parameter) === 0) return plainStyle;
+  if (sgrAttributeCodes.some(([brightness]) => brightness === parameter)) {
     return { ...parsed, attributes: new Set([...parsed.attributes, parameter]) };
   }
-  const ended = attributes.flatMap(([on, off]) => (off === parameter ? [on] : []));
+  const ended = sgrAttributeCodes.flatMap(([brightness, off]) => (off === parameter ? [brightness] : []));
   if (ended.length > 0) {
-    return { ...parsed, attributes: new Set([...parsed.attributes].filter((on) => !ended.includes(on))) };
+    return {
+      ...parsed,
+      attributes: new Set([...parsed.attributes].filter((brightness) => !ended.includes(brightness))),
+    };
   }
   if (parameter === '39') return { ...parsed, foreground: '' };
   if (parameter === '49') return { ...parsed, background: '' };
@@ -51,71 +54,73 @@ function withParameter(parsed: ParsedStyle, parameter: string): ParsedStyle {
 
 /** Parsing starts from the plain style. An empty parameter means 0, which resets everything. */
 function parseStyle(parameters: string): ParsedStyle {
-  let parsed = plain;
+  let parsed = plainStyle;
   const list = parameters.split(';');
   for (let at = 0; at < list.length; at++) {
     const isLong = list[at] === '38' || list[at] === '48';
-    const more = isLong ? (colourLengths[list[at + 1] ?? ''] ?? 0) : 0;
-    parsed = withParameter(parsed, list.slice(at, at + 1 + more).join(';'));
+    const more = isLong ? (parameterCountByColourMode[list[at + 1] ?? ''] ?? 0) : 0;
+    parsed = applySgrParameter(parsed, list.slice(at, at + 1 + more).join(';'));
     at += more;
   }
   return parsed;
 }
 
-function serializeStyle({ attributes: on, foreground, background }: ParsedStyle): Style {
-  const parameters = attributes.flatMap(([parameter]) => (on.has(parameter) ? [parameter] : []));
+function serializeStyle({ attributes: brightness, foreground, background }: ParsedStyle): SgrStyle {
+  const parameters = sgrAttributeCodes.flatMap(([parameter]) => (brightness.has(parameter) ? [parameter] : []));
   return [...parameters, foreground, background].filter((one) => one !== '').join(';');
 }
 
 /** Few styles are in use, and each is requested thousands of times. */
-function remembered(make: (first: string, second: string) => string): (first: string, second: string) => string {
-  const known = new Map<string, string>();
+function memoize(compute: (first: string, second: string) => string): (first: string, second: string) => string {
+  const cache = new Map<string, string>();
   return (first, second) => {
     const key = `${first}|${second}`;
-    let value = known.get(key);
+    let value = cache.get(key);
     if (value === undefined) {
-      value = make(first, second);
-      known.set(key, value);
+      value = compute(first, second);
+      cache.set(key, value);
     }
     return value;
   };
 }
 
 /** Returns the style that is in effect after `CSI parameters m`. */
-export const withSgr = remembered((style, parameters) => serializeStyle(parseStyle(`${style};${parameters}`)));
+export const applySgr = memoize((style, parameters) => serializeStyle(parseStyle(`${style};${parameters}`)));
 
-const blank = remembered((style) => {
-  const { attributes: on, background } = parseStyle(style);
-  const visible = attributesVisibleOnBlank.filter((parameter) => on.has(parameter));
+const computeBlankStyle = memoize((style) => {
+  const { attributes: brightness, background } = parseStyle(style);
+  const visible = attributesVisibleOnBlank.filter((parameter) => brightness.has(parameter));
   if (visible.length === 0) return background;
   return style;
 });
 
 /** Reduces a style to what is visible on a blank cell. */
-export const styleOfBlank = (style: Style): Style => (style === '' ? '' : blank(style, ''));
+export const getBlankStyle = (style: SgrStyle): SgrStyle => (style === '' ? '' : computeBlankStyle(style, ''));
 
 /** Returns the shortest sequence that switches from one style to another. */
-export const sgrBetween = remembered((from, to) => {
+export const getSgrTransition = memoize((from, to) => {
   if (from === to) return '';
   if (to === '') return '\x1b[m';
   const [before, after] = [parseStyle(from), parseStyle(to)];
-  const ends = attributes.filter(([on]) => before.attributes.has(on) && !after.attributes.has(on));
-  const ended = new Set(ends.map(([, off]) => off));
-  const begins = attributes.filter(
-    ([on, off]) => after.attributes.has(on) && (!before.attributes.has(on) || ended.has(off)),
+  const ends = sgrAttributeCodes.filter(
+    ([brightness]) => before.attributes.has(brightness) && !after.attributes.has(brightness),
   );
-  const changes = [...ended, ...begins.map(([on]) => on)];
+  const ended = new Set(ends.map(([, off]) => off));
+  const starts = sgrAttributeCodes.filter(
+    ([brightness, off]) => after.attributes.has(brightness) && (!before.attributes.has(brightness) || ended.has(off)),
+  );
+  const changes = [...ended, ...starts.map(([brightness]) => brightness)];
   if (before.foreground !== after.foreground) changes.push(after.foreground || '39');
   if (before.background !== after.background) changes.push(after.background || '49');
   const changed = `\x1b[${changes.join(';')}m`;
-  const anew = `\x1b[${from === '' ? '' : '0;'}${to}m`;
-  return anew.length <= changed.length ? anew : changed;
+  const withReset = `\x1b[${from === '' ? '' : '0;'}${to}m`;
+  return withReset.length <= changed.length ? withReset : changed;
 });
 
 export interface Cell {
   /** The character with its combining marks. It is empty in the right half of a wide character. */
   readonly glyph: string;
-  readonly style: Style;
+  readonly style: SgrStyle;
 }
 
 /** One row of a frame. */
@@ -128,73 +133,74 @@ export interface PaintedLine {
   readonly isUncertain: boolean;
 }
 
-export const plainBlank: Cell = { glyph: ' ', style: '' };
+export const blankCell: Cell = { glyph: ' ', style: '' };
 export const emptyLine: PaintedLine = { text: '', cells: [], isUncertain: false };
 
 /** Maps a style used by the UI to the style that is sent to the terminal. */
-export type Theme = (style: Style) => Style;
+export type Theme = (style: SgrStyle) => SgrStyle;
 
-const asDrawn: Theme = (style) => style;
+const identityTheme: Theme = (style) => style;
 
-const sgr = /\x1b\[([\d;]*)m/;
+const sgrPattern = /\x1b\[([\d;]*)m/;
 
 /** Every Unicode terminal draws these Chinese, Japanese and Korean characters two columns wide. */
-const surelyWide = /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]$/;
+const cjkWidePattern =
+  /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]$/;
 
 /**
  * The width of emoji, emoji sequences and letters with combining marks depends on the terminal, its Unicode version and
  * its font.
  */
-export function isUncertain(glyph: string, width: number): boolean {
-  return glyph.length > 1 || (width > 1 && !surelyWide.test(glyph));
+export function isWidthUncertain(glyph: string, width: number): boolean {
+  return glyph.length > 1 || (width > 1 && !cjkWidePattern.test(glyph));
 }
 
 /** Rows share cells, keyed by style and character, so that a frame does not create thousands of objects. */
-const plainCells = new Map<Style, Map<number, Cell>>();
+const plainCellCache = new Map<SgrStyle, Map<number, Cell>>();
 
-function addPlainCells(cells: Cell[], text: string, style: Style, columns: number): void {
-  const known = plainCells.get(style) ?? new Map<number, Cell>();
-  plainCells.set(style, known);
+function addPlainCells(cells: Cell[], text: string, style: SgrStyle, columns: number): void {
+  const cache = plainCellCache.get(style) ?? new Map<number, Cell>();
+  plainCellCache.set(style, cache);
   for (let at = 0; at < text.length && cells.length < columns; at++) {
-    let cell = known.get(text.charCodeAt(at));
+    let cell = cache.get(text.charCodeAt(at));
     if (!cell) {
       const glyph = text.charAt(at);
-      cell = { glyph, style: glyph === ' ' ? styleOfBlank(style) : style };
-      known.set(text.charCodeAt(at), cell);
+      cell = { glyph, style: glyph === ' ' ? getBlankStyle(style) : style };
+      cache.set(text.charCodeAt(at), cell);
     }
     cells.push(cell);
   }
 }
 
 /** Appends the characters to the row, and returns whether all their widths are certain. */
-function addCells(cells: Cell[], text: string, style: Style, columns: number): boolean {
-  let isSure = true;
-  for (const glyph of graphemes(text)) {
+function addCells(cells: Cell[], text: string, style: SgrStyle, columns: number): boolean {
+  let isWidthCertain = true;
+  for (const glyph of splitGraphemes(text)) {
     const width = displayWidth(glyph);
     if (width === 0) continue;
     if (cells.length + width > columns) break;
-    isSure &&= !isUncertain(glyph, width);
-    cells.push({ glyph, style: glyph === ' ' ? styleOfBlank(style) : style });
+    isWidthCertain &&= !isWidthUncertain(glyph, width);
+    cells.push({ glyph, style: glyph === ' ' ? getBlankStyle(style) : style });
     for (let half = 1; half < width; half++) cells.push({ glyph: '', style });
   }
-  return isSure;
+  return isWidthCertain;
 }
 
 /** Parses one row as Ink drew it. Anything beyond `columns` is cut off. */
-export function readPaintedLine(text: string, columns: number, theme: Theme = asDrawn): PaintedLine {
+export function parsePaintedLine(text: string, columns: number, theme: Theme = identityTheme): PaintedLine {
   const cells: Cell[] = [];
-  let style: Style = '';
-  let isSure = true;
+  let style: SgrStyle = '';
+  let isWidthCertain = true;
   // The parts at odd indices are the parameters between `CSI` and `m`.
-  for (const [index, part] of text.split(sgr).entries()) {
-    if (index % 2 === 1) style = withSgr(style, part);
-    else if (isPlain(part)) addPlainCells(cells, part, theme(style), columns);
-    else isSure = addCells(cells, part, theme(style), columns) && isSure;
+  for (const [index, part] of text.split(sgrPattern).entries()) {
+    if (index % 2 === 1) style = applySgr(style, part);
+    else if (isSingleWidthText(part)) addPlainCells(cells, part, theme(style), columns);
+    else isWidthCertain = addCells(cells, part, theme(style), columns) && isWidthCertain;
   }
-  while (isPlainBlank(cells.at(-1))) cells.pop();
-  return { text, cells, isUncertain: !isSure };
+  while (isBlankCell(cells.at(-1))) cells.pop();
+  return { text, cells, isUncertain: !isWidthCertain };
 }
 
-function isPlainBlank(cell: Cell | undefined): boolean {
+function isBlankCell(cell: Cell | undefined): boolean {
   return cell?.glyph === ' ' && cell.style === '';
 }

@@ -1,14 +1,14 @@
 import type { WriteStream } from 'node:tty';
-import { standIn, type TerminalOutput } from '../output.ts';
-import type { PaintPace } from '../paint-pace.ts';
-import { difference, type Frame } from './difference.ts';
-import { leaving, readInkWrite, showCursor } from './ink-writes.ts';
-import { emptyLine, type PaintedLine, readPaintedLine, type Theme } from './line.ts';
+import { type TerminalOutput, withOverrides } from '../output.ts';
+import type { PaintThrottle } from '../paint-pace.ts';
+import { diffFrames, type Frame } from './difference.ts';
+import { classifyInkWrite, leaveAltScreenSequence, showCursorSequence } from './ink-writes.ts';
+import { emptyLine, type PaintedLine, parsePaintedLine, type Theme } from './line.ts';
 
 export interface PainterOptions {
   readonly stdout: WriteStream;
   readonly output: Pick<TerminalOutput, 'isDrained' | 'onceDrained'>;
-  readonly pace: PaintPace;
+  readonly pace: PaintThrottle;
   /** Returns the query to send to the terminal after a paint, which may be empty. */
   readonly question: () => string;
   /** Returns whether the terminal supports synchronized updates (mode 2026). */
@@ -36,37 +36,37 @@ export interface Painter {
 }
 
 /** This avoids CSI 2J, because some terminals first push the screen into the scrollback on that. */
-const eraseScreen = '\x1b[m\x1b[H\x1b[J';
+const eraseScreenSequence = '\x1b[m\x1b[H\x1b[J';
 
-type Size = Pick<WriteStream, 'columns' | 'rows'>;
+type TerminalSize = Pick<WriteStream, 'columns' | 'rows'>;
 
 /** Output that arrives in one packet appears at once even without a synchronized update. */
-const packet = 1200;
+const packetSizeBytes = 1200;
 
 export function createPainter(options: PainterOptions): Painter {
   const { stdout, output, pace } = options;
   /** This is the newest frame, painted or not. It is empty while another program has the screen. */
   let rows: readonly string[] = [];
-  let isNew = false;
+  let hasPendingFrame = false;
   /** This is null if the screen's content is unknown. */
   let shown: Frame | null = null;
   let timer: NodeJS.Timeout | null = null;
-  let waitsForTerminal = false;
+  let isWaitingForDrain = false;
   /** Start-up may enter the alternate screen before Ink does, in which case Ink's own request is dropped. */
   let isEntered = false;
   let { theme } = options;
 
-  const rest = (): void => {
+  const cancelTimer = (): void => {
     if (timer) clearTimeout(timer);
     timer = null;
   };
 
   const paint = (): void => {
-    if (!isNew || timer || waitsForTerminal) return;
+    if (!hasPendingFrame || timer || isWaitingForDrain) return;
     if (!output.isDrained()) {
-      waitsForTerminal = true;
+      isWaitingForDrain = true;
       output.onceDrained(() => {
-        waitsForTerminal = false;
+        isWaitingForDrain = false;
         paint();
       });
       return;
@@ -79,63 +79,63 @@ export function createPainter(options: PainterOptions): Painter {
       }, waitMs);
       return;
     }
-    isNew = false;
+    hasPendingFrame = false;
     const next = buildFrame(rows, stdout, shown, theme);
-    const bytes = changesTo(next, shown);
+    const bytes = buildScreenUpdate(next, shown);
     shown = next;
     if (bytes === '') return;
-    const isLong = bytes.length > packet && options.isSynchronized();
+    const isLong = bytes.length > packetSizeBytes && options.isSynchronized();
     stdout.write((isLong ? `\x1b[?2026h${bytes}\x1b[?2026l` : bytes) + options.question());
     pace.painted();
     if (!output.isDrained()) output.onceDrained(pace.drained);
   };
 
   const write = (bytes: string | Uint8Array, ...more: unknown[]): boolean => {
-    const read = readInkWrite(String(bytes));
+    const inkWrite = classifyInkWrite(String(bytes));
     const passOn = (passed: string) => (stdout.write as (...all: unknown[]) => boolean)(passed, ...more);
-    if (read.kind === 'frame') {
-      rows = read.rows;
-      isNew = true;
+    if (inkWrite.kind === 'frame') {
+      rows = inkWrite.rows;
+      hasPendingFrame = true;
       paint();
     }
-    const isNeedless = read.kind === 'needless' || (read.kind === 'enter' && isEntered);
-    if (read.kind === 'frame' || isNeedless) return more.length === 0 || passOn('');
-    if (read.kind === 'mode') return passOn(String(bytes));
+    const isNeedless = inkWrite.kind === 'needless' || (inkWrite.kind === 'enter' && isEntered);
+    if (inkWrite.kind === 'frame' || isNeedless) return more.length === 0 || passOn('');
+    if (inkWrite.kind === 'mode') return passOn(String(bytes));
     shown = null;
     pace.hurry();
-    isEntered = read.kind === 'enter';
-    if (read.kind !== 'leave') return passOn(String(bytes));
-    rest();
+    isEntered = inkWrite.kind === 'enter';
+    if (inkWrite.kind !== 'leave') return passOn(String(bytes));
+    cancelTimer();
     rows = [];
-    isNew = false;
+    hasPendingFrame = false;
     // Erasing first leaves nothing behind on terminals with no alternate screen (VT100, GNU screen by default).
-    return passOn(eraseScreen + bytes);
+    return passOn(eraseScreenSequence + bytes);
   };
 
   return {
-    stdout: standIn(stdout, { write }),
+    stdout: withOverrides(stdout, { write }),
     forget() {
       shown = null;
     },
     repaint() {
       if (shown !== null) return;
-      isNew = rows.length > 0;
-      rest();
+      hasPendingFrame = rows.length > 0;
+      cancelTimer();
       pace.hurry();
       paint();
     },
     keyPressed() {
       pace.keyPressed();
-      rest();
+      cancelTimer();
       // A pending frame is painted with the key's echo, or on its own if the key draws nothing.
       setImmediate(paint);
     },
     leave() {
-      if (isEntered) for (const bytes of [leaving, showCursor]) write(bytes);
+      if (isEntered) for (const bytes of [leaveAltScreenSequence, showCursorSequence]) write(bytes);
     },
     setTheme(next) {
       theme = next;
-      isNew = rows.length > 0;
+      hasPendingFrame = rows.length > 0;
       // Changing every row's text forces it to be parsed again with the new theme.
       if (shown) shown = { ...shown, lines: shown.lines.map((line) => ({ ...line, text: `\0${line.text}` })) };
       paint();
@@ -144,19 +144,19 @@ export function createPainter(options: PainterOptions): Painter {
 }
 
 /** Fits Ink's rows to the terminal's current size. Unchanged rows are not parsed again. */
-function buildFrame(rows: readonly string[], size: Size, shown: Frame | null, theme: Theme): Frame {
+function buildFrame(rows: readonly string[], size: TerminalSize, shown: Frame | null, theme: Theme): Frame {
   const { columns } = size;
-  const known = shown?.columns === columns ? shown.lines : [];
+  const previousLines = shown?.columns === columns ? shown.lines : [];
   const getLine = (text: string, row: number): PaintedLine => {
-    const before = known[row];
-    return before?.text === text ? before : readPaintedLine(text, columns, theme);
+    const before = previousLines[row];
+    return before?.text === text ? before : parsePaintedLine(text, columns, theme);
   };
   return { columns, lines: Array.from({ length: size.rows }, (_, row) => getLine(rows[row] ?? '', row)) };
 }
 
-function changesTo(next: Frame, shown: Frame | null): string {
+function buildScreenUpdate(next: Frame, shown: Frame | null): string {
   if (shown && shown.columns === next.columns && shown.lines.length === next.lines.length) {
-    return difference(shown, next);
+    return diffFrames(shown, next);
   }
-  return eraseScreen + difference({ ...next, lines: next.lines.map(() => emptyLine) }, next);
+  return eraseScreenSequence + diffFrames({ ...next, lines: next.lines.map(() => emptyLine) }, next);
 }

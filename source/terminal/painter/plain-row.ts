@@ -1,7 +1,7 @@
-import { plainWidth } from '../../text/plain.ts';
-import { type Style, sgrBetween, withSgr } from './line.ts';
+import { tryMeasureWidth } from '../../text/plain.ts';
+import { applySgr, getSgrTransition, type SgrStyle } from './line.ts';
 
-export interface PlacedText {
+export interface PositionedText {
   readonly x: number;
   /** The text, including its SGR sequences. */
   readonly styled: string;
@@ -9,15 +9,15 @@ export interface PlacedText {
   readonly clip: { readonly x1: number; readonly x2: number };
 }
 
-function write(glyphs: string[], styles: Style[], { x, styled, clip }: PlacedText): void {
+function writeTextToCells(glyphs: string[], styles: SgrStyle[], { x, styled, clip }: PositionedText): void {
   const [from, to] = [Math.max(0, clip.x1), clip.x2];
-  let style: Style = '';
+  let style: SgrStyle = '';
   let column = x;
   for (let at = 0; at < styled.length && column < to; at++) {
     const glyph = styled[at] as string;
     if (glyph === '\x1b') {
       const end = styled.indexOf('m', at);
-      style = withSgr(style, styled.slice(at + 2, end));
+      style = applySgr(style, styled.slice(at + 2, end));
       at = end;
       continue;
     }
@@ -33,17 +33,17 @@ function write(glyphs: string[], styles: Style[], { x, styled, clip }: PlacedTex
  * Overlays texts in a row, later ones on top, without the several objects per character that Ink allocates. Returns
  * null unless every character is one column wide.
  */
-export function plainRow(texts: readonly PlacedText[], width: number): string | null {
-  if (texts.some(({ styled }) => plainWidth(styled) === null)) return null;
+export function renderPlainRow(texts: readonly PositionedText[], width: number): string | null {
+  if (texts.some(({ styled }) => tryMeasureWidth(styled) === null)) return null;
   const glyphs = new Array<string>(width).fill(' ');
-  const styles = new Array<Style>(width).fill('');
-  for (const text of texts) write(glyphs, styles, text);
-  let style: Style = '';
+  const styles = new Array<SgrStyle>(width).fill('');
+  for (const text of texts) writeTextToCells(glyphs, styles, text);
+  let style: SgrStyle = '';
   for (let column = 0; column < styles.length; column++) {
     const next = styles[column] ?? style;
-    if (next !== style) glyphs[column] = sgrBetween(style, next) + glyphs[column];
+    if (next !== style) glyphs[column] = getSgrTransition(style, next) + glyphs[column];
     style = next;
   }
-  glyphs.push(sgrBetween(style, ''));
+  glyphs.push(getSgrTransition(style, ''));
   return glyphs.join('').trimEnd();
 }

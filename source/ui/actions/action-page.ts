@@ -3,7 +3,7 @@ import { stepPurpose } from '../../domain/actions/purpose.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { durationText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { clipMiddle, displayWidth, padEnd, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confirm-field.ts';
@@ -145,11 +145,11 @@ function stepRows(steps: readonly StepAt[], now: number): readonly Line[] {
   return steps.map((at, index) => {
     const status = getActionStepStatus(at);
     const tone = actionStatusTones[status];
-    const time = timeWidth === 0 ? '' : `${toWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
+    const time = timeWidth === 0 ? '' : `${fitToWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
     return [
       span(`${actionStatusGlyphs[status] ?? wheelAt(now)} `, tone),
-      span(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
-      span(`${toWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
+      span(`${padEnd(truncateMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
+      span(`${fitToWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
       span(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
   });

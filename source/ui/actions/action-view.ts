@@ -154,7 +154,7 @@ export function actionSilencePage(
   return {
     question: () => (isHere() ? getQuestionTicket(actions.getState()) : null),
     asked: () => view.getState().action,
-    isTypedForNothing: (question) => {
+    isFieldObsolete: (question) => {
       const { field } = getPageView();
       return field !== null && field.ticket !== question;
     },

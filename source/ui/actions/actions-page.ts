@@ -1,7 +1,7 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import { keyLabel } from '../../domain/own-keys.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
 import type { Focus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
@@ -294,9 +294,9 @@ function actionRows(screen: Screen, actions: readonly Action[]): readonly Line[]
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;
     return [
-      span(`${toWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
-      span(`${toWidth(entry.group, groupWidth)}  `, 'dim'),
-      span(`${toWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
+      span(`${fitToWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
+      span(`${fitToWidth(entry.group, groupWidth)}  `, 'dim'),
+      span(`${fitToWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
       span(blocker === null ? command : `– ${blocker}`, 'dim'),
     ];
   });

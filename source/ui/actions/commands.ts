@@ -98,7 +98,7 @@ export const skipStep = toTurn('skip', (_screen, state) => {
 export const copyCommand = planned((screen) => {
   const { command, instead } = stepAtCursor(screen)?.step ?? {};
   const text = command ? screen.upgrade.shown(command) : instead;
-  return text ? async () => screen.showNote(await screen.takeAway.copy(`${text}\n`)) : 'no command to copy';
+  return text ? async () => screen.showNote(await screen.exporter.copy(`${text}\n`)) : 'no command to copy';
 });
 
 /** This shows the selected step's log and leaves the request unchanged. */

@@ -41,7 +41,7 @@ function isExpired(screen: Screen): boolean {
 /** Returns the renewal command or, after expiry, the command that creates a new talosconfig from the secrets. */
 export function commandsShown(screen: Screen): readonly string[] {
   const { certificate } = screen.sources;
-  if (isExpired(screen)) return [certificate.regainCommand()];
+  if (isExpired(screen)) return [certificate.recoveryCommand()];
   const command = certificate.command();
   return command === null ? [] : [screen.upgrade.shown(command)];
 }

@@ -23,8 +23,8 @@ export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps
   const visible = { heights: lines.map(() => 1), top, end, cursor: cursor ?? 0 };
   const area = useMouseArea({
     pane: null,
-    spotAt: (line) => (cursor === undefined ? null : rowAt(visible, line - 1)),
-    notch: cursor === undefined ? notchOfText : notchOfRows(visible),
+    targetAt: (line) => (cursor === undefined ? null : rowAt(visible, line - 1)),
+    wheelSteps: cursor === undefined ? notchOfText : notchOfRows(visible),
   });
   const rest = lines.length > room ? `${top + 1}–${end} of ${lines.length}` : '';
   return (

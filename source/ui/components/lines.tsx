@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { selectedProblems, selectedRow, stylesByTone } from '../core/theme.ts';
 import type { Line, Tone } from '../text/lines.ts';
 
@@ -42,7 +42,7 @@ interface RuleProps {
 
 export function Rule({ title, columns, focused = false, joint }: RuleProps): ReactElement {
   const marked = focused ? `▸ ${title}` : title;
-  const text = title === '' ? '' : ` ${clip(marked, Math.max(0, columns - 4))} `;
+  const text = title === '' ? '' : ` ${truncate(marked, Math.max(0, columns - 4))} `;
   const rest = Math.max(0, columns - 1 - displayWidth(text));
   const at = joint === undefined ? -1 : joint - (columns - rest);
   const line = at < 0 || at >= rest ? '─'.repeat(rest) : `${'─'.repeat(at)}┴${'─'.repeat(rest - at - 1)}`;

@@ -51,11 +51,11 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
   const visible = { heights, top, end, cursor: content.cursor };
   const area = useMouseArea({
     pane: null,
-    spotAt: (line, column) => {
+    targetAt: (line, column) => {
       const text = above[line];
       return text ? textAt(text, column) : rowAt(visible, line - above.length);
     },
-    notch: isText ? notchOfText : notchOfRows(visible),
+    wheelSteps: isText ? notchOfText : notchOfRows(visible),
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

@@ -12,9 +12,9 @@ interface MouseArea {
   /** A click gives the focus to this pane. It is null on a page. */
   readonly pane: Pane | null;
   /** The line and column are relative to the top left corner of the area. */
-  readonly spotAt: (line: number, column: number) => Spot | null;
+  readonly targetAt: (line: number, column: number) => Spot | null;
   /** Returns how many steps one notch of the wheel moves, or 0 if the wheel does nothing here. */
-  readonly notch: (direction: 1 | -1) => number;
+  readonly wheelSteps: (direction: 1 | -1) => number;
 }
 
 interface Mounted {
@@ -44,7 +44,7 @@ export function hitAt(column: number, row: number): { readonly area: MouseArea; 
     if (!element.current) continue;
     const { x, y, width, height } = measureElement(element.current);
     const isIn = row >= y && row < y + height && column >= x && column < x + width;
-    if (isIn) return { area, spot: area.spotAt(row - y, column - x) };
+    if (isIn) return { area, spot: area.targetAt(row - y, column - x) };
   }
   return null;
 }
@@ -96,8 +96,8 @@ interface Props {
 export function MouseRows({ pane, visible, children }: Props): ReactElement {
   const area = useMouseArea({
     pane,
-    spotAt: (line) => rowAt(visible, line),
-    notch: notchOfRows(visible),
+    targetAt: (line) => rowAt(visible, line),
+    wheelSteps: notchOfRows(visible),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">

@@ -15,7 +15,7 @@ import {
   selectNodes,
   selectVerdict,
 } from '../../state/selectors.ts';
-import { clip, wrapWords } from '../../text/width.ts';
+import { truncate, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
 const maxVisibleNodes = 20;
@@ -121,7 +121,7 @@ export function Notice({ lines, columns, rows }: NoticeProps): ReactElement | nu
       {shown
         .map((line, index) => {
           const rest = index === rows - 1 ? lines.slice(rows).join(' ') : '';
-          return clip(` ${index === 0 ? '' : '  '}${line}${rest === '' ? '' : ` ${rest}`}`, columns);
+          return truncate(` ${index === 0 ? '' : '  '}${line}${rest === '' ? '' : ` ${rest}`}`, columns);
         })
         .join('\n')}
     </Text>

@@ -1,6 +1,6 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
-import { displayWidth, graphemes } from '../../text/width.ts';
+import { displayWidth, splitGraphemes } from '../../text/width.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 
 export interface TextFieldProps {
@@ -32,7 +32,7 @@ export function TextField({ label, state, columns, colours }: TextFieldProps): R
  * character under the cursor, or a space at the end of the text.
  */
 function visiblePart(state: TextFieldState, columns: number): { before: string; at: string; after: string } {
-  const characters = [...graphemes(state.text), ' '];
+  const characters = [...splitGraphemes(state.text), ' '];
   const widths = characters.map(displayWidth);
   let start = state.cursor;
   let end = state.cursor + 1;

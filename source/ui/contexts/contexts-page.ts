@@ -65,7 +65,7 @@ export const contextsBindings: readonly Binding[] = [
     unavailable: (screen) => (contextAtCursor(screen) ? null : 'nothing to copy here'),
     run: (screen) => {
       const name = contextAtCursor(screen)?.name ?? '';
-      void screen.takeAway.copy(name, name).then(screen.showNote);
+      void screen.exporter.copy(name, name).then(screen.showNote);
     },
   },
 ];

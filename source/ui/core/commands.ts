@@ -5,7 +5,7 @@ export function focusPane(screen: Screen, pane: Pane): void {
   // Leaving the log resumes it, because other panes have no key to do so.
   screen.view.setState(({ log }) => ({
     pane,
-    log: pane === 'log' ? log : { ...log, pause: null, rangeFrom: null },
+    log: pane === 'log' ? log : { ...log, pause: null, selectionStart: null },
   }));
 }
 

@@ -175,7 +175,7 @@ export interface CertificateSource extends DataSource<RenewalState> {
   /** Forgets the last result. */
   reset(): void;
   /** Returns the command that creates a new talosconfig from the cluster's secrets once the certificate has expired. */
-  regainCommand(): string;
+  recoveryCommand(): string;
 }
 
 /** Provides the talosconfig's clusters, which are only checked while their page is open. */
@@ -241,7 +241,7 @@ export type OpenEditor = (file: string, line: number) => Promise<string | null>;
 export type EditResult =
   | { readonly kind: 'changed'; readonly file: string }
   /** `savedPath` is the display path of the edited file, if there is an edit to continue. */
-  | { readonly kind: 'ended'; readonly sentence: string; readonly keptIn?: string };
+  | { readonly kind: 'ended'; readonly sentence: string; readonly savedPath?: string };
 
 /** Edits machine configurations without changing anything on a node. */
 export interface ConfigurationEditor {
@@ -278,7 +278,7 @@ export interface DriftSource extends DataSource<DriftState> {
   /** Writes the version lines as shown. The result's message is for the footer. */
   writeVersions(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
   /** Adds the cluster's name, endpoint and versions to the folder if missing. Returns a message for the footer. */
-  writeDown(): Promise<string>;
+  saveClusterSettings(): Promise<string>;
   /** These methods edit which nodes get which patch. */
   readonly patches: {
     /** Puts the current assignment into the state, as a proposal. */

@@ -55,7 +55,7 @@ export interface LogView {
   readonly raw: boolean;
   readonly marks: readonly LinePlace[];
   /** The selection extends from here to the cursor. */
-  readonly rangeFrom: LinePlace | null;
+  readonly selectionStart: LinePlace | null;
   /** This increases as a search or filter makes progress, so that its results are drawn. */
   readonly scanRevision: number;
 }
@@ -74,14 +74,14 @@ export const initialLogView: LogView = {
   times: 'local',
   raw: false,
   marks: [],
-  rangeFrom: null,
+  selectionStart: null,
   scanRevision: 0,
 };
 
 /** Drops all positions, which belong to the old logs, and retains the display settings. */
 export function atNewLogs(view: LogView): LogView {
   const field = view.field && { ...view.field, before: { ...view.field.before, pause: null } };
-  return { ...view, pause: null, seeking: null, marks: [], rangeFrom: null, field };
+  return { ...view, pause: null, seeking: null, marks: [], selectionStart: null, field };
 }
 
 export function samePlace(a: LinePlace | null, b: LinePlace | null): boolean {

@@ -178,7 +178,7 @@ export interface Binding {
    * The key acts on the selected row, so from elsewhere the list of all actions only navigates to the rows. For node
    * actions, a node's screen counts as its row.
    */
-  readonly isOfRow?: true;
+  readonly isRowAction?: true;
   /** The key only works on the practice cluster, and is hidden on others. */
   readonly practice?: true;
   readonly run: (screen: Screen) => void;
@@ -220,7 +220,7 @@ export interface Screen {
   /** Returns the log picker's entries that match the typed text. */
   choices(): readonly LogChoice[];
   readonly readContainers: ReadContainers;
-  readonly takeAway: ExportSource;
+  readonly exporter: ExportSource;
   /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */
   bindingOf(key: Key, focus: Focus): Binding | undefined;
   /** This is the whole key table, with the user's custom keys applied. */
@@ -233,9 +233,9 @@ export interface Screen {
   /** Runs a callback once after a delay, and returns a function that cancels it. */
   later(ms: number, callback: () => void): () => void;
   /** A key or paste must be dropped if it may have been typed before the user could read a prompt. */
-  dropsKey(): boolean;
+  shouldDropKey(): boolean;
   /** Call this after closing a page, because some pages then stop reading data. */
-  pageClosed(page: PageName): void;
+  onPageClosed(page: PageName): void;
   /** Shows the result of a key in the footer until the next key press. */
   showNote(note: string): void;
   cluster(): ClusterState;
@@ -247,7 +247,7 @@ export interface Screen {
   /** Returns how far the open dialog can scroll, in lines. */
   dialogOverflow(): number;
   /** Requests the logs that the screen needs now, e.g. after the terminal was resized. */
-  retarget(): void;
+  syncLogs(): void;
   refresh(): void;
   quit(): void;
   suspend(): void;

@@ -2,7 +2,7 @@ import { countServices, formatLastEvent, formatServiceState } from '../../domain
 import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
-import { toWidth } from '../../text/width.ts';
+import { fitToWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
@@ -53,7 +53,7 @@ export function stateLine(service: Service, columns: number): Line {
   // The event of a running service only says that it has started, or has passed its health check.
   const isNews = status === 'down' || (columns >= roomForEvents && status === 'over');
   const event = isNews ? formatLastEvent(service) : '';
-  const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
+  const text = fitToWidth(event === '' ? state : `${state} · ${event}`, columns);
   if (status === 'down') return toLine(text, 'warning');
   return [
     span(text.slice(0, 1), status === 'up' ? 'passed' : 'dim'),

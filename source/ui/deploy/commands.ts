@@ -172,7 +172,7 @@ export function deployQuestions(screen: Screen): AskingPage {
   return {
     question: () => (isHere() && getField()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null),
     asked: () => screen.view.getState().deploy.asked,
-    isTypedForNothing(question) {
+    isFieldObsolete(question) {
       const field = getField();
       return field?.kind === 'confirm' && field.ticket !== question;
     },

@@ -14,7 +14,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
 import { counted } from '../../domain/words.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
-import { toWidth } from '../../text/width.ts';
+import { fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { blank, hanging, type Line, labelled, span, type Tone, toLine } from '../text/lines.ts';
@@ -128,8 +128,8 @@ function machineRow(state: DeployState, address: string): Line {
   const [text, tone] = getMachineStatus(state, address);
   const isReading = !machine && state.seen[address]?.situation === 'waiting';
   return [
-    span(toWidth(address, addressWidth)),
-    span(toWidth(text, situationWidth), tone),
+    span(fitToWidth(address, addressWidth)),
+    span(fitToWidth(text, situationWidth), tone),
     span(machine ? ` ${machineText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
   ];
 }

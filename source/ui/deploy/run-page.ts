@@ -1,7 +1,7 @@
 import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { deployPhases } from '../../domain/deploy/phases.ts';
 import { type DeployState, deployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
@@ -120,9 +120,9 @@ function content(screen: Screen, columns: number): PageContent {
       const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
       const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
       return [
-        span(toWidth(machine.hostname, nameWidth)),
-        span(toWidth(machine.address, addressWidth), 'dim'),
-        span(toWidth(role, 15), 'dim'),
+        span(fitToWidth(machine.hostname, nameWidth)),
+        span(fitToWidth(machine.address, addressWidth), 'dim'),
+        span(fitToWidth(role, 15), 'dim'),
         span(statusText, tone),
       ];
     }),

@@ -5,7 +5,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { clockText } from '../../domain/logs/times.ts';
 import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { Screen } from '../core/screen.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
@@ -70,13 +70,13 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
   const heading = `${screen.nodeName(address)} · ${name} log, ${quoted < 0 ? 'last lines' : 'around the quoted line'}`;
   return [
     blank,
-    toLine(clip(` ${heading}`, columns), 'bold'),
+    toLine(truncate(` ${heading}`, columns), 'bold'),
     ...lines.slice(start, end).map((text, at) => {
       const line = parseEvidenceLine(text, clock);
       const isQuoted = start + at === quoted;
       const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
-      const body = clip(`${levelLetters[line.level]} ${formatLogQuote(line)}`, columns - head.length - 1);
+      const body = truncate(`${levelLetters[line.level]} ${formatLogQuote(line)}`, columns - head.length - 1);
       return [span(head, isQuoted ? 'bold' : 'dim'), span(body, tone)];
     }),
   ];

@@ -75,7 +75,7 @@ export const copyPatch = planned((screen) => {
   if ('problem' in patch) return patch.problem;
   const { text, command, each } = patch;
   return async () => {
-    const copied = await screen.takeAway.copy(`# Apply it${each}: ${command}\n${text}`);
+    const copied = await screen.exporter.copy(`# Apply it${each}: ${command}\n${text}`);
     screen.showNote(`${copied}; apply it${each}: ${command}`);
   };
 });
@@ -87,7 +87,7 @@ async function copyFolderPatch(screen: Screen, addresses: readonly string[], one
     return;
   }
   const place = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);
-  const copied = await screen.takeAway.copy(`# ${place}\n${patch.text}`);
+  const copied = await screen.exporter.copy(`# ${place}\n${patch.text}`);
   const others = patch.others === 0 ? '' : `, and the same for ${counted(patch.others, 'more node')}`;
   screen.showNote(`${copied}; it belongs in ${place}${others}`);
 }
@@ -150,7 +150,7 @@ async function editFile(screen: Screen): Promise<void> {
     screen.showNote('no file: the place of this value in the folder is unknown');
     return;
   }
-  const problem = await screen.takeAway.edit(place.file, place.line);
+  const problem = await screen.exporter.edit(place.file, place.line);
   if (problem === null) screen.sources.drift.refresh();
   else screen.showNote(problem);
 }

@@ -16,7 +16,7 @@ import {
 import { userKey } from '../../domain/own-keys.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { memoize, selectVerdict } from '../../state/selectors.ts';
-import { clipMiddle } from '../../text/width.ts';
+import { truncateMiddle } from '../../text/width.ts';
 
 interface ConfigTexts {
   /** The DRIFT cells by address, or null to hide the column. A cell is null while its node is being compared. */
@@ -226,7 +226,7 @@ interface Named {
 
 /** Returns whether any of these names become identical when truncated to this width. */
 export function hasAmbiguousNames(names: readonly string[], columns: number): boolean {
-  return new Set(names.map((name) => clipMiddle(name, columns))).size < names.length;
+  return new Set(names.map((name) => truncateMiddle(name, columns))).size < names.length;
 }
 
 /**
@@ -234,12 +234,12 @@ export function hasAmbiguousNames(names: readonly string[], columns: number): bo
  * `hasAddresses` says that those are shown anyway.
  */
 export function fitNames(nodes: readonly Named[], columns: number, hasAddresses = false): readonly string[] {
-  const names = nodes.map(({ name }) => clipMiddle(name, columns));
+  const names = nodes.map(({ name }) => truncateMiddle(name, columns));
   if (hasAddresses) return names;
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
   return nodes.map(({ address }, index) => {
     const name = names[index] ?? '';
-    return (counts.get(name) ?? 0) > 1 ? clipMiddle(address, columns) : name;
+    return (counts.get(name) ?? 0) > 1 ? truncateMiddle(address, columns) : name;
   });
 }

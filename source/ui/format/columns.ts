@@ -1,4 +1,4 @@
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 
 /** The columns are listed in display order. */
 const titles = {
@@ -44,7 +44,7 @@ const figures: readonly ColumnName[] = [...withFigure, 'services', 'temperature'
 /** The heading of a graph or bar is aligned with its percentage. */
 export function headingLine(placed: readonly NodeColumn[]): string {
   const cells = placed.map(({ name, title, width, align }) =>
-    withFigure.includes(name) ? title.padStart(figureWidth).padEnd(width) : toWidth(title, width, align),
+    withFigure.includes(name) ? title.padStart(figureWidth).padEnd(width) : fitToWidth(title, width, align),
   );
   return `${' '.repeat(markWidth)}${cells.join(columnSpaces)}`.trimEnd();
 }

@@ -1,4 +1,4 @@
-import { blockColumn } from '../../text/blocks.ts';
+import { renderGraphColumn } from '../../text/blocks.ts';
 
 /** The newest value comes last, and null is a gap. */
 type Values = readonly (number | null)[];
@@ -13,7 +13,7 @@ interface GraphOptions {
 /** Returns the rows from top to bottom. */
 export function graphRows(values: Values, height: number, options: GraphOptions = {}): readonly string[] {
   const { top = 100, term } = options;
-  const columns = values.map((value) => blockColumn(value === null ? null : value / top, height, term));
+  const columns = values.map((value) => renderGraphColumn(value === null ? null : value / top, height, term));
   return Array.from({ length: height }, (_, row) => columns.map((cells) => cells[row]).join(''));
 }
 

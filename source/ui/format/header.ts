@@ -17,7 +17,7 @@ import {
   selectTalosVersions,
   selectVerdict,
 } from '../../state/selectors.ts';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { glyphs } from './cells.ts';
 
 /** This marks a context that config.json declares to be production. */
@@ -246,9 +246,9 @@ export function placeHeader(parts: readonly HeaderPart[], columns: number): read
     return true;
   };
   const place = (one: HeaderPart): void => {
-    const text = one.kind === 'name' ? clip(one.text, minNameWidth) : one.text;
+    const text = one.kind === 'name' ? truncate(one.text, minNameWidth) : one.text;
     if (take(one, text) || take(one, one.short ?? text)) return;
-    if (one.kind === 'name' || one.kind === 'health') take(one, clip(text, room));
+    if (one.kind === 'name' || one.kind === 'health') take(one, truncate(text, room));
   };
   for (const kind of byImportance) {
     if (kind === 'endpoint') room = addMarks(parts, texts, room);
@@ -257,7 +257,7 @@ export function placeHeader(parts: readonly HeaderPart[], columns: number): read
   }
   const name = parts.find(({ kind }) => kind === 'name')?.text ?? '';
   const shownName = texts.get('name') ?? '';
-  if (shownName !== name) texts.set('name', clip(name, displayWidth(shownName) + room));
+  if (shownName !== name) texts.set('name', truncate(name, displayWidth(shownName) + room));
   return parts.flatMap(({ kind, side }) => {
     const text = texts.get(kind);
     return text === undefined || text === '' ? [] : [{ kind, side, text }];

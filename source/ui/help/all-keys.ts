@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/own-keys.ts';
-import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
+import { fitToWidth, splitGraphemes, wrapWords } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, getFocus } from '../core/view-state.ts';
 import { blank, type Line, span, toLine } from '../text/lines.ts';
@@ -14,7 +14,7 @@ function bindingLines(binding: Binding, screen: Screen, columns: number): readon
   const reason = binding.unavailable?.(screen) ?? null;
   const text = `${binding.description}${reason ? ` (not now: ${reason})` : ''}`;
   return wrapWords(text, columns - keysWidth - 5).map((line, index) => [
-    span(`  ${toWidth(index === 0 ? keys : '', keysWidth)} `, reason ? 'dim' : 'accent'),
+    span(`  ${fitToWidth(index === 0 ? keys : '', keysWidth)} `, reason ? 'dim' : 'accent'),
     span(line, reason ? 'dim' : 'plain'),
   ]);
 }
@@ -44,7 +44,7 @@ function groupsInOrder(
 /** The binding must contain all the search words. A single character is matched against its keys. */
 function isSearchMatch(binding: Binding, group: KeyGroup, search: string): boolean {
   const keys = binding.keys.map(keyLabel);
-  if (graphemes(search).length === 1) return keys.includes(search);
+  if (splitGraphemes(search).length === 1) return keys.includes(search);
   const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
   return search
     .toLowerCase()

@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/own-keys.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, getFocus } from '../core/view-state.ts';
 import { glyphs } from '../format/cells.ts';
@@ -69,7 +69,7 @@ function columnLines(screen: Screen, cells: readonly Cell[], columns: number): r
     if (typeof cell === 'string') return toLine(` ${cell}`, 'bold');
     const reason = cell.unavailable?.(screen) ?? null;
     return [
-      span(`  ${toWidth(getFirstKeyLabel(cell), width)}  `, reason === null ? 'accent' : 'dim'),
+      span(`  ${fitToWidth(getFirstKeyLabel(cell), width)}  `, reason === null ? 'accent' : 'dim'),
       span(briefly(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
     ];
   });

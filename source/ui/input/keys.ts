@@ -1,5 +1,5 @@
 import type { Key as InkKey } from 'ink';
-import { graphemes } from '../../text/width.ts';
+import { splitGraphemes } from '../../text/width.ts';
 
 /**
  * A key press by its canonical name.
@@ -37,7 +37,7 @@ const terminalResponsePattern = /^(?:\d+;(?:\d+;)?rgba?:[\da-f/]+|>\|.+|[01][$+]
 
 /** A text key is a single character, which may have several code points. */
 export function isText(key: Key): boolean {
-  return key.length === 1 || graphemes(key).length === 1;
+  return key.length === 1 || splitGraphemes(key).length === 1;
 }
 
 const namedKeys = [
@@ -67,7 +67,7 @@ function modifiers(key: InkKey, named: boolean): string {
 /** Splits text into graphemes, and control characters into their keys. */
 function typedKeys(input: string): Key[] {
   return input.split(/([\x00-\x1f\x7f-\x9f])/).flatMap((part, index) => {
-    if (index % 2 === 0) return graphemes(part);
+    if (index % 2 === 0) return splitGraphemes(part);
     return controlKey(part.charCodeAt(0));
   });
 }

@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { graphemes } from '../../text/width.ts';
+import { splitGraphemes } from '../../text/width.ts';
 import type { Key } from './keys.ts';
 import { isText } from './keys.ts';
 
@@ -19,7 +19,7 @@ export function editText(state: TextFieldState, key: Key): TextFieldState | 'sub
   if (isText(key)) return insert(state, typedText(key));
   const edit = edits[key];
   if (edit === undefined) return state;
-  const result = edit(graphemes(state.text), state.cursor);
+  const result = edit(splitGraphemes(state.text), state.cursor);
   return same(state, result) ? state : result;
 }
 
@@ -35,7 +35,7 @@ export function pasteText(state: TextFieldState, pasted: string): TextFieldState
 
 /** The cursor is placed at the end of the text. */
 export function textField(text: string): TextFieldState {
-  return { text, cursor: graphemes(text).length };
+  return { text, cursor: splitGraphemes(text).length };
 }
 
 type Edit = (characters: readonly string[], cursor: number) => TextFieldState;
@@ -114,9 +114,9 @@ function typedText(key: Key): string {
 
 function insert(state: TextFieldState, inserted: string): TextFieldState {
   if (inserted === '') return state;
-  const characters = graphemes(state.text);
+  const characters = splitGraphemes(state.text);
   const room = maximumLength - characters.length;
-  const accepted = graphemes(inserted).slice(0, Math.max(0, room)).join('');
+  const accepted = splitGraphemes(inserted).slice(0, Math.max(0, room)).join('');
   if (accepted === '') return state;
   const before = characters.slice(0, state.cursor).join('') + accepted;
   return settle(before, characters.slice(state.cursor).join(''));
@@ -125,7 +125,7 @@ function insert(state: TextFieldState, inserted: string): TextFieldState {
 /** A combining mark or a flag may merge across the join, so the cursor position is counted again. */
 function settle(before: string, after: string): TextFieldState {
   const text = before + after;
-  return { text, cursor: Math.min(graphemes(before).length, graphemes(text).length) };
+  return { text, cursor: Math.min(splitGraphemes(before).length, splitGraphemes(text).length) };
 }
 
 function same(a: TextFieldState, b: TextFieldState): boolean {

@@ -41,7 +41,7 @@ const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => A
 /** A cordoned node is uncordoned, no matter who cordoned it. */
 const cordonRequest = (node: NodeRecord): ActionRequest =>
   isCordoned(node)
-    ? { kind: 'uncordon', addresses: [node.address], isAnyones: true }
+    ? { kind: 'uncordon', addresses: [node.address], includesManualCordons: true }
     : { kind: 'cordon', address: node.address };
 
 /** This deletes the Node object of a machine that is gone. */
@@ -95,7 +95,7 @@ const onNodes: readonly Binding[] = [
     yields: true,
     footer: null,
     description: 'cordon the node, or uncordon it; asks first',
-    isOfRow: true,
+    isRowAction: true,
     ...toOneNode('cordon', cordonRequest),
   },
   {
@@ -105,7 +105,7 @@ const onNodes: readonly Binding[] = [
     yields: true,
     footer: null,
     description: 'drain the node: cordon it and evict its pods; asks first',
-    isOfRow: true,
+    isRowAction: true,
     ...toOneNode('drain', ({ address }) => ({ kind: 'drain', address })),
   },
   {
@@ -114,7 +114,7 @@ const onNodes: readonly Binding[] = [
     focus: ['table'],
     footer: null,
     description: 'delete the Node object (of a dead machine); asks first',
-    isOfRow: true,
+    isRowAction: true,
     ...deleteNode,
   },
 ];
@@ -126,7 +126,7 @@ function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
     focus: ['services'],
     yields: true,
     footer: verb,
-    isOfRow: true,
+    isRowAction: true,
     description: `${verb} the service, or all marked ones on all marked nodes; asks before each`,
     unavailable: (screen) => findServiceActionBlocker(screen, verb),
     run: (screen) => beginService(screen, verb),

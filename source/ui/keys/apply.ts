@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { onlyTarget, targetNodes } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
@@ -18,7 +18,7 @@ const isKept = '; your edit is kept';
 /** The message always says that the edit is kept. The path can be dropped, as the next edit finds the file. */
 export function fitting(reason: string, keptIn: string, columns: number): string {
   const whole = `${reason}${isKept} in ${keptIn}`;
-  return displayWidth(whole) <= columns ? whole : clip(reason, columns - displayWidth(isKept)) + isKept;
+  return displayWidth(whole) <= columns ? whole : truncate(reason, columns - displayWidth(isKept)) + isKept;
 }
 
 const reportEditProblem = (screen: Screen, reason: string, keptIn: string | undefined): void =>
@@ -27,9 +27,9 @@ const reportEditProblem = (screen: Screen, reason: string, keptIn: string | unde
 async function editNodeConfiguration(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
   screen.showNote(`reading the configuration of ${name} …`);
-  const result = await screen.sources.editConfiguration.edit(address, name, screen.takeAway.edit);
+  const result = await screen.sources.editConfiguration.edit(address, name, screen.exporter.edit);
   if (result.kind === 'changed') afterEdit(screen, address, result.file);
-  else reportEditProblem(screen, result.sentence, result.keptIn);
+  else reportEditProblem(screen, result.sentence, result.savedPath);
 }
 
 const editNode = planned((screen) => {
@@ -45,7 +45,7 @@ export const applyBindings: readonly Binding[] = [
     keys: ['E'],
     focus: ['table', ...tabPages],
     footer: null,
-    isOfRow: true,
+    isRowAction: true,
     description: 'edit the machine config (in $EDITOR)',
     ...editNode,
   },

@@ -1,7 +1,7 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
 import { isSecretText } from '../../domain/tabs/resources.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { commandsAtCursor } from '../actions/actions-page.ts';
 import { targetServices } from '../actions/commands.ts';
@@ -70,8 +70,8 @@ function findSecretBlocker({ view }: Screen, text: string): string | null {
 const maxPreviewWidth = 40;
 
 async function copy(screen: Screen, text: string): Promise<void> {
-  const what = text.includes('\n') ? undefined : clip(text, maxPreviewWidth);
-  screen.showNote(await screen.takeAway.copy(text, what));
+  const what = text.includes('\n') ? undefined : truncate(text, maxPreviewWidth);
+  screen.showNote(await screen.exporter.copy(text, what));
 }
 
 /** @param getText - returns the text under the cursor, or an empty string if there is none */

@@ -145,7 +145,7 @@ export const doctorBindings: readonly Binding[] = [
       if (!finding) return;
       const commands = listRemedyCommands(finding);
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
-      screen.showNote(await screen.takeAway.copy(text));
+      screen.showNote(await screen.exporter.copy(text));
     },
   },
   {

@@ -97,7 +97,7 @@ export const driftBindings: readonly Binding[] = [
     description: 'write missing values to cluster.yaml, taken from the nodes',
     urgent: (screen) => findWriteValuesBlocker(screen) === null,
     unavailable: findWriteValuesBlocker,
-    run: (screen) => void screen.sources.drift.writeDown().then(screen.showNote),
+    run: (screen) => void screen.sources.drift.saveClusterSettings().then(screen.showNote),
   },
   {
     name: 'assign-patches',

@@ -130,7 +130,7 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
  * @param isAlone - false if the key arrived together with others
  */
 export function handleKey(key: Key, screen: Screen, isAlone = true): void {
-  if (!leaving.includes(key) && screen.dropsKey()) return;
+  if (!leaving.includes(key) && screen.shouldDropKey()) return;
   if (screen.view.getState().note !== null) screen.view.setState({ note: null });
   const field = getActiveField(screen);
   if (field && takesKey(field, key)) {
@@ -151,7 +151,7 @@ export function handleKey(key: Key, screen: Screen, isAlone = true): void {
 
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */
 export function handlePaste(text: string, screen: Screen): void {
-  if (screen.dropsKey()) return;
+  if (screen.shouldDropKey()) return;
   const field = getActiveField(screen);
   if (field) field.paste(text);
   else if (screen.view.getState().dialog === 'sources') pasteQuery(screen, text);

@@ -27,7 +27,7 @@ function clickRow(screen: Screen, steps: number, hadKeys: boolean): void {
 
 function click(screen: Screen, { column, row }: MouseEvent): void {
   const hit = hitAt(column, row);
-  if (!hit || screen.dropsKey()) return;
+  if (!hit || screen.shouldDropKey()) return;
   const { area, spot } = hit;
   const hadKeys = area.pane === null || screen.view.getState().pane === area.pane;
   screen.view.setState({ note: null, ...(area.pane === null ? {} : { pane: area.pane }) });
@@ -38,7 +38,7 @@ function click(screen: Screen, { column, row }: MouseEvent): void {
 
 function turnWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -1): void {
   const area = hitAt(column, row)?.area;
-  const steps = area?.notch(direction) ?? 0;
+  const steps = area?.wheelSteps(direction) ?? 0;
   // Even a move by zero steps would pause a followed log.
   if (!area || steps === 0) return;
   if (area.pane === null) move(screen, steps);

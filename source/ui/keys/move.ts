@@ -33,7 +33,7 @@ function moveLog(screen: Screen, steps: number): void {
   const size = screen.logSize();
   const pause = screen.reader.moved(log, size, steps);
   // At the end of the log, following resumes unless lines are selected.
-  changeLog(screen, { pause: pause ?? (log.rangeFrom ? screen.reader.atEnd(log, size) : null) });
+  changeLog(screen, { pause: pause ?? (log.selectionStart ? screen.reader.atEnd(log, size) : null) });
 }
 
 function moveDialog(screen: Screen, steps: number): void {

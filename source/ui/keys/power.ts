@@ -33,7 +33,7 @@ function opening(key: Key, kind: PowerKind, description: string): Binding {
     keys: [key],
     focus: ['table'],
     footer: null,
-    isOfRow: true,
+    isRowAction: true,
     description,
     unavailable: (screen) => findPowerPageBlocker(screen, kind),
     run: (screen) => openPower(screen, kind),

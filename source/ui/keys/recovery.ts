@@ -88,7 +88,7 @@ const openers: readonly Binding[] = [
     keys: ['P'],
     focus: ['table'],
     description: 'replace a dead machine: remove it from etcd and Kubernetes; asks first',
-    isOfRow: true,
+    isRowAction: true,
     ...taskKey('replace', (screen) => planReplacement(screen, selectedNode(screen))),
   },
   {

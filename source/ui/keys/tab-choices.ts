@@ -23,7 +23,7 @@ async function* toAsyncIterable(lines: readonly string[]): AsyncIterable<string>
 
 async function openPager(screen: Screen): Promise<void> {
   const name = screen.nodeName(screen.view.getState().node.address ?? '');
-  const problem = await screen.takeAway.open(
+  const problem = await screen.exporter.open(
     'pager',
     toAsyncIterable(shownLines(screen)),
     `${name} machine configuration`,

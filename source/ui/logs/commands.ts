@@ -100,7 +100,7 @@ export function shiftLines(screen: Screen, direction: 1 | -1): void {
 }
 
 export function followAgain(screen: Screen): void {
-  changeLog(screen, { pause: null, rangeFrom: null });
+  changeLog(screen, { pause: null, selectionStart: null });
 }
 
 /** The cursor is pinned, so that the details page keeps showing the same line. */
@@ -131,13 +131,13 @@ export function goToMark(screen: Screen): void {
 
 export function toggleRange(screen: Screen): void {
   const log = getLogView(screen);
-  changeLog(screen, { rangeFrom: log.rangeFrom ? null : screen.reader.cursor(log) });
+  changeLog(screen, { selectionStart: log.selectionStart ? null : screen.reader.cursor(log) });
 }
 
 /** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
 export function stepBack(screen: Screen): boolean {
-  const { rangeFrom, search, filter, level } = getLogView(screen);
-  if (rangeFrom) changeLog(screen, { rangeFrom: null });
+  const { selectionStart: rangeFrom, search, filter, level } = getLogView(screen);
+  if (rangeFrom) changeLog(screen, { selectionStart: null });
   else if (search !== '') changeLog(screen, { search: '' });
   else if (filter !== '' || level > 0) changeLog(screen, { filter: '', level: initialLogView.level });
   else if (findNoMarksBlocker(screen) === null) changeLog(screen, { marks: [] });
@@ -168,7 +168,7 @@ function* exportLineTexts(screen: Screen, places: Iterable<LinePlace>): Generato
 
 /** If this is true, only the selected or marked lines are copied or saved. */
 export function hasChosen(screen: Screen): boolean {
-  return getLogView(screen).rangeFrom !== null || findNoMarksBlocker(screen) === null;
+  return getLogView(screen).selectionStart !== null || findNoMarksBlocker(screen) === null;
 }
 
 /**
@@ -201,13 +201,13 @@ export async function copyLines(screen: Screen): Promise<void> {
     );
     return;
   }
-  changeLog(screen, { rangeFrom: null });
-  screen.showNote(await screen.takeAway.copy(texts.map((text) => `${text}\n`).join('')));
+  changeLog(screen, { selectionStart: null });
+  screen.showNote(await screen.exporter.copy(texts.map((text) => `${text}\n`).join('')));
 }
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(getLogView(screen));
-  if (cursor) screen.showNote(await screen.takeAway.copy(`${createTaker(screen)(cursor)}\n`));
+  if (cursor) screen.showNote(await screen.exporter.copy(`${createTaker(screen)(cursor)}\n`));
 }
 
 /** Shows the next or previous line on the line details page. */
@@ -250,6 +250,6 @@ export async function openLines(screen: Screen, program: 'pager' | 'editor'): Pr
       yield take(place);
     }
   }
-  const problem = await screen.takeAway.open(program, lines(), takenTitle(screen), () => at);
+  const problem = await screen.exporter.open(program, lines(), takenTitle(screen), () => at);
   if (problem !== null) screen.showNote(problem);
 }

@@ -1,6 +1,6 @@
 import { readFilter, readPattern } from '../../domain/logs/filter.ts';
 import { dateTimeText, readTime } from '../../domain/logs/times.ts';
-import { limitBacktracking } from '../../text/linear-regex.ts';
+import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
@@ -16,7 +16,7 @@ function firstText(screen: Screen, kind: LogFieldKind): string {
 
 export function openField(screen: Screen, kind: LogFieldKind): void {
   // Every search and filter pattern is typed into this field, so this runs before any is compiled.
-  limitBacktracking();
+  limitRegexBacktracking();
   const { search, filter, pause } = screen.view.getState().log;
   const state = textField(firstText(screen, kind));
   changeLog(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
@@ -59,7 +59,7 @@ export function seekTyped(screen: Screen): void {
 
 /** Returns the error message, or null on success. */
 async function save(screen: Screen, path: string, everything: boolean): Promise<string | null> {
-  const result = await screen.takeAway.save(path, linesToTake(screen, everything));
+  const result = await screen.exporter.save(path, linesToTake(screen, everything));
   if ('problem' in result) return result.problem;
   screen.showNote(result.sentence);
   return null;
@@ -118,7 +118,7 @@ const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
 const maxFolderLength = 14;
 
 /** A save label names the folder, unless the typed path has its own or an error message needs the space. */
-function label({ takeAway }: Screen, { kind, state, problem }: LogField): string {
+function label({ exporter: takeAway }: Screen, { kind, state, problem }: LogField): string {
   const text = fieldLabels[kind];
   if (!kind.startsWith('save')) return text;
   if (problem !== null || /^\s*[~/]/.test(state.text)) return `${text} as:`;

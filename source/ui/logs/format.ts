@@ -4,7 +4,7 @@ import type { LinePlace } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { clockText, shortClockText } from '../../domain/logs/times.ts';
-import { clip, displayWidth, graphemes, padEnd, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
 import { type Body, buildLineBody, wrappedHeight } from './line-rows.ts';
 import { maxSourceLabelWidth, type SourceName } from './source-names.ts';
@@ -91,18 +91,18 @@ export interface LineHead {
 function timeText(time: number | null, { view, clock, timeWidth }: LogFormat): string {
   if (timeWidth === 0) return '';
   const text = (timeWidth === timeWidths.long ? clockText : shortClockText)(time, view.times, clock);
-  return `${toWidth(text.trim(), timeWidth, 'right')} `;
+  return `${fitToWidth(text.trim(), timeWidth, 'right')} `;
 }
 
 /** Long names are cut in the middle, because they often differ at the end. */
 function nameText(text: string, columns: number): string {
   if (displayWidth(text) <= columns) return padEnd(text, columns);
-  const characters = graphemes(text);
+  const characters = splitGraphemes(text);
   let from = characters.length;
   let room = Math.floor(columns / 2);
   while (from > 0 && room >= displayWidth(characters[from - 1] ?? '')) room -= displayWidth(characters[--from] ?? '');
   const end = characters.slice(from).join('');
-  return padEnd(clip(text, columns - displayWidth(end)) + end, columns);
+  return padEnd(truncate(text, columns - displayWidth(end)) + end, columns);
 }
 
 export function buildLinePrefix({ ring }: LinePlace, line: LogLine, format: LogFormat): LineHead {

@@ -1,5 +1,5 @@
 import type { LogLine } from '../../domain/logs/line.ts';
-import { graphemes, sliceColumns } from '../../text/width.ts';
+import { sliceColumns, splitGraphemes } from '../../text/width.ts';
 import type { Range } from '../core/log-view.ts';
 
 /** A span's kind determines its style. */
@@ -32,7 +32,7 @@ export function buildLineBody(text: string, { message, rest }: LogLine, raw: boo
 
 function listGraphemeBoundaries(text: string, { from, to }: Range): readonly number[] {
   const bounds = [from];
-  for (const character of graphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
+  for (const character of splitGraphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
   return bounds;
 }
 

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { levelNames } from '../../domain/logs/level.ts';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import { dateTimeText } from '../../domain/logs/times.ts';
-import { toWidth, wrapWords } from '../../text/width.ts';
+import { fitToWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
 import type { Screen } from '../core/screen.ts';
@@ -19,7 +19,7 @@ function fullTime(time: number): string {
 
 function labelled(label: string, text: string, columns: number): readonly Line[] {
   return wrapWords(text, columns - labelWidth - 3).map((line, index) => [
-    span(` ${toWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
+    span(` ${fitToWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
     span(line),
   ]);
 }

@@ -2,7 +2,7 @@ import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 import { stepOfSilence } from '../../views/words.ts';
 import { PaneLines, type PaneProps, Rule } from '../components/lines.tsx';
 import { notchOfText, useMouseArea } from '../components/mouse-areas.tsx';
@@ -45,14 +45,14 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
   const cursor = page.cursor ? page.places.findIndex((place) => samePlace(place, page.cursor)) : last;
   const area = useMouseArea({
     pane: 'log',
-    spotAt(line) {
+    targetAt(line) {
       const at = rows[line];
       // The first click only focuses the log, because selecting a line would stop it from following.
       if (!at || !focused) return null;
       return { press: at.isCursor ? 'enter' : (screen) => goTo(screen, at.place) };
     },
     // The view scrolls immediately, wherever the cursor is.
-    notch: (direction) => notchOfText(direction) + (direction === 1 ? last - cursor : -cursor),
+    wheelSteps: (direction) => notchOfText(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">
@@ -121,7 +121,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
         <Lines page={page} format={format} view={view} focused={focused} />
       )}
       {problem === null || rows < minPaneRows.withProblem ? null : (
-        <Text color="yellow" wrap="truncate">{` ✖ ${clip(problem, columns - 4)}`}</Text>
+        <Text color="yellow" wrap="truncate">{` ✖ ${truncate(problem, columns - 4)}`}</Text>
       )}
     </Box>
   );

@@ -4,7 +4,7 @@ import type { Level } from '../../domain/logs/level.ts';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
@@ -148,7 +148,7 @@ export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...si
     return (
       <Text dimColor wrap="truncate">
         {sign}
-        {clip(`── ${drawn.mark} ──`, columns - 2)}
+        {truncate(`── ${drawn.mark} ──`, columns - 2)}
       </Text>
     );
   }

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { clipMiddle, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncateMiddle } from '../../text/width.ts';
 import { LineText, Rule } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
@@ -44,7 +44,7 @@ function choiceLabelLine({ name, place, sources }: LogChoice, nameWidth: number,
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
   const room = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
-  return [span(clipMiddle(name, room).padEnd(room)), span(rest, 'dim')];
+  return [span(truncateMiddle(name, room).padEnd(room)), span(rest, 'dim')];
 }
 
 /** Decides what fits into this many rows. The field and one line of the list take priority. */

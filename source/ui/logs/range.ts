@@ -14,7 +14,7 @@ export type RangeEnds = readonly [LinePlace, LinePlace];
 
 /** Returns null if there is no selection. */
 export function rangeEnds({ archive, cursor }: LogReader, view: LogView): RangeEnds | null {
-  const { rangeFrom } = view;
+  const { selectionStart: rangeFrom } = view;
   const to = rangeFrom && cursor(view);
   if (!to) return null;
   return comparePlaces(archive, rangeFrom, to) <= 0 ? [rangeFrom, to] : [to, rangeFrom];

@@ -6,7 +6,7 @@ import { isSilent, type NodeRecord, nodeName, triesUntilUnhealthy } from '../../
 import { userKey } from '../../domain/own-keys.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { LogPage, LogReader, LogView, SearchHit } from '../core/log-view.ts';
 import { keptMarks, takenPlaces } from './range.ts';
@@ -69,12 +69,12 @@ const typedWidths = [24, 8] as const;
 function filterText(view: LogView, passed: SearchHit | null, typedWidth: number): string | null {
   if (!passed) return null;
   const level = view.level > 0 ? describeLevelFilter(view.level) : '';
-  const label = [clip(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
+  const label = [truncate(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
   return `& ${label}: ${describeMatchCount(passed, 'line', 'lines')}`;
 }
 
 function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): string | null {
-  return hits && `/ ${clip(view.search, typedWidth)}: ${describeMatchCount(hits, 'line', 'lines')}`;
+  return hits && `/ ${truncate(view.search, typedWidth)}: ${describeMatchCount(hits, 'line', 'lines')}`;
 }
 
 const maxCountedLines = 1000;
@@ -121,7 +121,7 @@ export function logTitle(
       searchText(view, reader.hits(view), typedWidth),
       filterLabel ?? filterText(view, reader.passed(view), typedWidth),
       reader.hidesRequests(view) ? `API requests hidden (${rawKey()})` : null,
-      view.rangeFrom ? `${chosenText(reader, view)} selected` : null,
+      view.selectionStart ? `${chosenText(reader, view)} selected` : null,
       view.marks.length > 0 ? `${keptMarks(reader.archive, view).length} marked` : null,
       dropped > 0 ? `${count(dropped)} oldest dropped` : null,
     ]
@@ -130,7 +130,7 @@ export function logTitle(
   const roomBeside = (others: string): number => columns - displayWidth(others) - between.length;
   const texts = typedWidths.map(othersWith);
   const others = texts.find((text) => roomBeside(text) >= minLogNameWidth) ?? texts.at(-1) ?? '';
-  return [clip(name, Math.max(minLogNameWidth, roomBeside(others))), others].filter(Boolean).join(between);
+  return [truncate(name, Math.max(minLogNameWidth, roomBeside(others))), others].filter(Boolean).join(between);
 }
 
 /** Returns the first error and the number of other failing logs as one line, or null. */

@@ -5,7 +5,7 @@ import { staticPods } from '../../domain/logs/source.ts';
 import { getNodeMeters, type Meters } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { andMore } from '../../domain/words.ts';
-import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
 import { getServiceStatus, servicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
@@ -45,7 +45,7 @@ function factsLine({ node, cells, columns }: CardInput): Line {
     ...known('', lastValue(node.facts.version)?.architecture ?? unknownCell),
     ...known('image ', cells.image),
   ];
-  return toLine(fitParts(parts, columns), 'dim');
+  return toLine(joinToFit(parts, columns), 'dim');
 }
 
 const graphWidth = ({ columns }: CardInput): number => Math.floor((columns - gap) / 2);
@@ -104,15 +104,16 @@ const shownPods = 3;
 /** The number of lines is constant, so that the graphs keep their height while the pods are read. */
 function podLines({ node, meters, columns }: CardInput): readonly Line[] {
   const { pods } = getNodeMeters(meters, node.address);
-  const figures = (cpu: string, memory: string): string => `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
+  const figures = (cpu: string, memory: string): string =>
+    `${fitToWidth(cpu, 9, 'right')}${fitToWidth(memory, 9, 'right')}`;
   const width = columns - displayWidth(figures('', ''));
   const rows = Array.from({ length: shownPods }, (_, at): Line => {
     const pod = pods?.[at];
     if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blank;
     const cpu = pod.cpuPercent === null ? unknownCell : `${pod.cpuPercent.toFixed(1)} %`;
-    return toLine(`${toWidth(clipMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
+    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
   });
-  return [toLine(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
+  return [toLine(`${fitToWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }
 
 /** From this width on, half of the card is wide enough for pod names. */
@@ -129,7 +130,7 @@ function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
     const gauge = gauges[at - 1];
     if (!gauge) return line;
     const before = ' '.repeat(width + gap - displayWidth(lineToText(line)));
-    const name = toWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
+    const name = fitToWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
     return [...line, span(`${before}${name}`, 'dim'), span(gauge.value, gauge.tone)];
   });
   return [blank, ...beside];
@@ -182,7 +183,7 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
   const head = [label, span(`${glyphs.healthy} ${up.length} healthy`, 'passed')];
   const names = `: ${up.map(({ id }) => id).join(', ')}`;
   // The list is cut after a whole name.
-  const shown = clip(names, columns - displayWidth(lineToText(head))).replace(/(?:, [^,]*|,)…$/, ' …');
+  const shown = truncate(names, columns - displayWidth(lineToText(head))).replace(/(?:, [^,]*|,)…$/, ' …');
   return [...head, span(shown, 'dim')];
 }
 

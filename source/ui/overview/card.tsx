@@ -27,7 +27,7 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const late = useCluster(selectLate);
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => lastValue(state.etcdMembers));
-  const area = useMouseArea({ pane: 'services', spotAt: () => null, notch: () => 0 });
+  const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
   const cells = node && nodeCells(node, { etcd, members, clock, late, configs: null });
   const lines =
     node && cells ? cardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 }) : [];

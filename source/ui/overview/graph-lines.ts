@@ -4,7 +4,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { buildLargeLoadGraph, cpuFigure, type Meters } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { memoryPercent } from '../../domain/steady.ts';
-import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { percent, unknownCell } from '../format/cells.ts';
 import { graphRows, graphTop, meterBar } from '../format/graph.ts';
 import { type Line, span } from '../text/lines.ts';
@@ -26,8 +26,8 @@ function graphLabelLine(name: string, value: string, note: string, width: number
   const room = width - displayWidth(`${name} ${value}`);
   return [
     span(`${name} `, 'dim'),
-    span(clip(value, width - name.length - 1), 'bold'),
-    span(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
+    span(truncate(value, width - name.length - 1), 'bold'),
+    span(fitToWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
   ];
 }
 

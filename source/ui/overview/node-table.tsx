@@ -3,7 +3,7 @@ import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalSto
 import type { WantedMeters } from '../../domain/meters/meters.ts';
 import { getCachedNodeInfo } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
 import { Notice } from '../components/notice.tsx';
@@ -96,7 +96,7 @@ function Status({ columns, notice, configs, place }: StatusProps): ReactElement 
   const needed = displayWidth(notice.lines[0] ?? '') + 2;
   const all = [configs, place].filter(Boolean).join(' · ');
   const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : place;
-  const right = text === '' ? '' : ` ${clip(text, columns - 2)} `;
+  const right = text === '' ? '' : ` ${truncate(text, columns - 2)} `;
   const left = columns - displayWidth(right);
   return (
     <Box height={Math.max(1, notice.rows)} flexShrink={0}>
@@ -166,7 +166,7 @@ export function NodeTable({
           return row ? (
             <NodeRow
               key={node.address}
-              name={toWidth(row.name, placed[0]?.width ?? 0)}
+              name={fitToWidth(row.name, placed[0]?.width ?? 0)}
               line={rowLine({ node, cells: row, placed, meters, planned })}
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}

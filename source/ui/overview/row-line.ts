@@ -4,7 +4,7 @@ import { buildLoadGraph, cpuFigure, getNodeMeters, type Meters } from '../../dom
 import { getCachedNodeInfo, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { selectVerdict } from '../../state/selectors.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { columnSpaces, figureWidth, type NodeColumn } from '../format/columns.ts';
@@ -30,7 +30,7 @@ export interface RowInput {
 const graphMinutes = 120;
 
 function healthCell({ node, cells, placed, planned }: RowInput, width: number): Span {
-  const cell = (text: string, tone: Tone): Span => span(toWidth(text, width), tone);
+  const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
   const { health } = selectVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
@@ -46,7 +46,7 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
 
 /** The space is dropped if it does not fit: "12 %", but "100%". */
 const figure = (text: string): string =>
-  toWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
+  fitToWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
 
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minSparkColumns = 3;
@@ -86,7 +86,7 @@ const briefly = (text: string, width: number): string =>
 
 function buildCell(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
-  const cell = (text: string, own: Tone): Line => [span(toWidth(text, width, align), own)];
+  const cell = (text: string, own: Tone): Line => [span(fitToWidth(text, width, align), own)];
   if (name === 'health') return [healthCell(input, width)];
   if (name === 'cpu' || name === 'memory') return loadCell(input, name, width, tone);
   if (name === 'disk') return diskCell(input, width);

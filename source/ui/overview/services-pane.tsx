@@ -3,7 +3,7 @@ import { memo, type ReactElement, useRef } from 'react';
 import { timeSince } from '../../domain/age.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, type Service } from '../../domain/node.ts';
-import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { LineText, type PaneProps, Rule } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
 import { orderServices, serviceIndex, servicesNotice, stateLine } from '../core/services.ts';
@@ -22,9 +22,9 @@ function serviceRows(services: readonly Service[], columns: number, clock: numbe
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
   const stateWidth = Math.max(1, columns - markWidth - nameWidth - ageWidth - 2 * gap.length - 1);
   return services.map((service, index) => [
-    span(`${toWidth(service.id, nameWidth)}${gap}`),
+    span(`${fitToWidth(service.id, nameWidth)}${gap}`),
     ...stateLine(service, stateWidth),
-    span(`${gap}${toWidth(ages[index] ?? '', ageWidth, 'right')}`, 'dim'),
+    span(`${gap}${fitToWidth(ages[index] ?? '', ageWidth, 'right')}`, 'dim'),
   ]);
 }
 
@@ -60,7 +60,7 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
       />
       {notice === null ? null : (
         <Text color="yellow" wrap="truncate">
-          {clip(`   ${notice}`, columns)}
+          {truncate(`   ${notice}`, columns)}
         </Text>
       )}
       <MouseRows pane="services" visible={{ heights, top, end, cursor }}>

@@ -1,4 +1,4 @@
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -119,7 +119,7 @@ export function submitChoice<T>(
 export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
   const width = Math.max(0, ...rows.map(({ label }) => displayWidth(label)));
   return rows.map(({ label, value, problem = null, isRisky = false, isHeading }) => [
-    span(`${toWidth(label, width)}  `, isHeading ? 'bold' : 'dim'),
+    span(`${fitToWidth(label, width)}  `, isHeading ? 'bold' : 'dim'),
     span(value, problem === null ? (isRisky ? 'warning' : 'plain') : 'blocked'),
   ]);
 }

@@ -49,7 +49,7 @@ export function closePage(screen: Screen): void {
   const name = topPage(screen);
   if (name === null) return;
   screen.view.setState(({ pages: open }) => ({ pages: open.filter((one) => one !== name) }));
-  screen.pageClosed(name);
+  screen.onPageClosed(name);
 }
 
 export function closeAllPages(screen: Screen): void {

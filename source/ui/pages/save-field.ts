@@ -18,7 +18,7 @@ export function saveField(
   }
 
   async function save(screen: Screen, field: PageField): Promise<void> {
-    const result = await screen.takeAway.save(field.state.text, lines(screen));
+    const result = await screen.exporter.save(field.state.text, lines(screen));
     if ('sentence' in result) screen.showNote(result.sentence);
     // The user may have left or edited the field while the file was being written.
     if (pageView(screen, page).field?.state !== field.state) return;

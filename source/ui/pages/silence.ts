@@ -10,7 +10,7 @@ export interface AskingPage {
   /** Returns the prompt state that is stored in the view. */
   asked(): SilenceQuestion;
   /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
-  isTypedForNothing(question: number | null): boolean;
+  isFieldObsolete(question: number | null): boolean;
   /** Returns true if this page has the focus. */
   isHere(): boolean;
   change(asked: SilenceQuestion): void;
@@ -43,7 +43,7 @@ export function createSilence(page: AskingPage, later: (ms: number, callback: ()
   function update(): void {
     const question = page.question();
     const before = page.asked();
-    const isOver = page.isTypedForNothing(question);
+    const isOver = page.isFieldObsolete(question);
     const isNew = question !== null && question !== before.question;
     if (isNew || isOver) hold();
     else if (question === null && before.question !== null) cancel();

@@ -99,7 +99,7 @@ export function openWizard(screen: Screen): void {
   else if (page === 'run') goToPage(screen, planPage);
   const { pages } = screen.view.getState();
   screen.view.setState({ pages: [pageOfStep(screen, getUpgradeView(screen).page)] });
-  for (const closed of pages) screen.pageClosed(closed);
+  for (const closed of pages) screen.onPageClosed(closed);
   screen.upgrade.start();
   run.open();
   void screen.upgrade.releaseList?.refresh().then((outcome) => showReleases(screen, outcome));

@@ -105,7 +105,7 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
     ...shellCommands.map(({ names, description, words, isOfCluster }) => {
       const all = [names[0], ...words];
       const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
-      return { ...entry(names, description, async () => showNote(await screen.takeAway.copy(line, line))), line };
+      return { ...entry(names, description, async () => showNote(await screen.exporter.copy(line, line))), line };
     }),
   ];
 }
@@ -146,7 +146,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
     const isSame = hasItsRows(below, place);
     for (const binding of keysByUse(actions, place)) {
       if (entries.has(binding)) continue;
-      const leads = binding.isOfRow === true && !isSame;
+      const leads = binding.isRowAction === true && !isSame;
       entries.set(binding, {
         binding,
         id: `${place} ${binding.keys[0] ?? binding.name}`,
@@ -159,7 +159,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
         blocker: binding.unavailable?.(screen) ?? null,
         ...(leads ? { there: getKeyLocation(binding, place) } : {}),
         run() {
-          goTo(screen, binding.isOfRow && isSame ? below : place);
+          goTo(screen, binding.isRowAction && isSame ? below : place);
           if (leads) screen.showNote(formatKeyHint(screen, binding, place));
           else binding.run(screen);
         },

@@ -1,4 +1,4 @@
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { capital } from '../actions/action-view.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -34,10 +34,10 @@ function entryLine({ names: [name], keys, description, blocker, there, line }: P
   const text = blocker !== null && displayWidth(refused) <= room ? refused : briefly(description, null, room);
   return [
     span(` ${page}`, 'dim'),
-    span(`${toWidth(name, Math.max(1, widths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),
+    span(`${fitToWidth(name, Math.max(1, widths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),
     line === undefined
-      ? span(`${toWidth(there?.key ?? keys, widths.keys)} `, blocker === null ? 'accent' : 'dim')
-      : span(`${toWidth('shell', widths.keys)} `, 'dim'),
+      ? span(`${fitToWidth(there?.key ?? keys, widths.keys)} `, blocker === null ? 'accent' : 'dim')
+      : span(`${fitToWidth('shell', widths.keys)} `, 'dim'),
     span(text, 'dim'),
   ];
 }

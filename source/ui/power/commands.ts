@@ -99,7 +99,7 @@ export function changeOption(screen: Screen, direction: 1 | -1): void {
 /** Applies the list of user disks that was typed. */
 export function submitOption(screen: Screen, field: PageField): void {
   const now = powerNow(screen);
-  const options = now ? listPowerOptions(now.request.task, now.abilities) : [];
+  const options = now ? listPowerOptions(now.request.task, now.capabilities) : [];
   submitChoice(screen, 'power', options, field, (wanted) => wantTask(screen, wanted));
 }
 
@@ -149,7 +149,7 @@ export function findPowerCopyBlocker(screen: Screen): string | null {
 
 export async function copyPower(screen: Screen): Promise<void> {
   const lines = commandTexts(screen).map((text) => `${text}\n`);
-  screen.showNote(await screen.takeAway.copy(lines.join('')));
+  screen.showNote(await screen.exporter.copy(lines.join('')));
 }
 
 /**

@@ -72,7 +72,7 @@ function getPowerCapabilities(screen: Screen, addresses: readonly string[]): Abi
 
 export interface PowerNow {
   readonly request: PowerRequest;
-  readonly abilities: Abilities;
+  readonly capabilities: Abilities;
   readonly plan: PowerPlan;
 }
 
@@ -100,7 +100,7 @@ export function powerNow(screen: Screen): PowerNow | null {
   if (last?.from.every((part, index) => part === from[index])) return last.now;
   const abilities = getPowerCapabilities(screen, power.request.addresses);
   const request = applyDrainDefault(power, abilities);
-  const now = { request, abilities, plan: screen.sources.power.plan(request) };
+  const now = { request, capabilities: abilities, plan: screen.sources.power.plan(request) };
   made.set(screen, { from, now });
   return now;
 }

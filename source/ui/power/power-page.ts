@@ -17,8 +17,16 @@ import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { explainPowerTask, powerTitle } from './tasks.ts';
 
-function storyLines(screen: Screen, { request, abilities, plan }: PowerNow, columns: number): readonly Line[] {
-  const { sentences, isForGood } = explainPowerTask(request.task, abilities, request.addresses.length > 1);
+function storyLines(
+  screen: Screen,
+  { request, capabilities: abilities, plan }: PowerNow,
+  columns: number,
+): readonly Line[] {
+  const { sentences, isIrreversible: isForGood } = explainPowerTask(
+    request.task,
+    abilities,
+    request.addresses.length > 1,
+  );
   const command = plan.nodes.length === 1 ? plan.nodes[0]?.command : null;
   return paragraphs([
     sentences.flatMap((sentence, index) =>

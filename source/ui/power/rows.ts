@@ -1,6 +1,6 @@
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
 import { memoize } from '../../state/selectors.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
@@ -29,19 +29,19 @@ const maxNodesBeforeChecks = 5;
 
 const measureColumn = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
 
-function storyRow({ request, abilities }: PowerNow): PowerRow {
-  const { short, isForGood } = explainPowerTask(request.task, abilities);
+function storyRow({ request, capabilities: abilities }: PowerNow): PowerRow {
+  const { short, isIrreversible: isForGood } = explainPowerTask(request.task, abilities);
   return { key: 'story', kind: 'story', line: [span(short, isForGood ? 'warning' : 'plain')] };
 }
 
-function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
+function optionRows({ request, capabilities: abilities }: PowerNow): readonly PowerRow[] {
   const options = listPowerOptions(request.task, abilities);
   const width = measureColumn(options.map(({ label }) => label));
   return options.map((option) => ({
     key: `option ${option.key}`,
     kind: 'option',
     option,
-    line: [span(`${toWidth(option.label, width)}${gap}${option.value}`)],
+    line: [span(`${fitToWidth(option.label, width)}${gap}${option.value}`)],
   }));
 }
 
@@ -69,14 +69,14 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
   const roleWidth = columns < roleFrom ? 0 : measureColumn(nodes.map(({ role }) => roleText(role)));
   const digits = String(nodes.length).length;
   return nodes.map((node, index) => {
-    const role = roleWidth === 0 ? '' : `${toWidth(roleText(node.role), roleWidth)}${gap}`;
-    const order = toWidth(String(index + 1), digits, 'right');
+    const role = roleWidth === 0 ? '' : `${fitToWidth(roleText(node.role), roleWidth)}${gap}`;
+    const order = fitToWidth(String(index + 1), digits, 'right');
     return {
       key: `node ${node.address}`,
       kind: 'node',
       node,
       line: [
-        span(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
+        span(`${order}${gap}${fitToWidth(names[index] ?? '', width)}${gap}${role}`),
         // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
         span(isApply ? describeNodeChanges(plan, node) : (node.place ?? ''), 'dim'),
@@ -125,7 +125,7 @@ function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
     const before = rows[index - 1];
     const groupLabel =
       before && groupLabelsByKind[before.kind] === groupLabelsByKind[row.kind] ? '' : groupLabelsByKind[row.kind];
-    return { ...row, line: [span(`${toWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
+    return { ...row, line: [span(`${fitToWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
   });
 }
 

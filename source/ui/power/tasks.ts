@@ -48,7 +48,7 @@ interface Story {
   readonly short: string;
   readonly sentences: readonly string[];
   /** This is true if the task cannot be undone. */
-  readonly isForGood: boolean;
+  readonly isIrreversible: boolean;
 }
 
 function leftover(task: Reset, { hasControlPlane }: Abilities): string {
@@ -85,7 +85,7 @@ function resetStory(task: Reset, abilities: Abilities): Story {
   const what = wipedText(task);
   return {
     short: `wipes ${what}; cannot be undone`,
-    isForGood: true,
+    isIrreversible: true,
     sentences: [
       `Wipes ${what}. This cannot be undone.`,
       leftover(task, abilities),
@@ -101,7 +101,7 @@ function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>, isSev
   const isForced = mode === 'force';
   return {
     short: isForced ? 'reboots without a clean stop' : 'stops cleanly, then reboots',
-    isForGood: false,
+    isIrreversible: false,
     sentences: [
       isForced
         ? 'The node stops immediately and reboots into the same Talos.'
@@ -115,7 +115,7 @@ function applyStory({ trial, source }: ApplyTask): Story {
   const what = source === 'folder' ? 'the folder’s configuration' : 'your edited configuration';
   return {
     short: `applies ${what}, on trial if possible`,
-    isForGood: false,
+    isIrreversible: false,
     sentences: [
       `Applies ${what}. Changes that take effect immediately are on trial first, for ${trialText(trial)}.`,
       'During the trial you see what has changed on the node, and keep it or let it revert. If you do not answer, it reverts, even if the node is unreachable.',
@@ -131,7 +131,7 @@ export function explainPowerTask(task: PowerTask, abilities: Abilities, isSevera
     case 'shutdown':
       return {
         short: 'stops cleanly, then powers off',
-        isForGood: false,
+        isIrreversible: false,
         sentences: [
           'The node stops its pods and services, then powers off. Nothing is wiped.',
           'It cannot be started from here. Use its power button or management board (BMC).',
@@ -143,7 +143,7 @@ export function explainPowerTask(task: PowerTask, abilities: Abilities, isSevera
     case 'rollback':
       return {
         short: 'boots the other installation on its disk',
-        isForGood: false,
+        isIrreversible: false,
         sentences: [
           'The node boots the other of its two Talos installations. Configuration and data are kept.',
           'After an upgrade, that is the older one. A second rollback goes forward again. With only one installation, Talos refuses.',

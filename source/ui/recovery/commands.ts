@@ -104,7 +104,7 @@ export function followRecovery(screen: Screen): ReturnType<typeof createSilence>
     {
       question: () => (isHere() ? (getRecoverySession(screen)?.question?.ticket ?? null) : null),
       asked: () => asked,
-      isTypedForNothing: (question) => (pageView(screen, 'recovery').field?.ticket ?? question) !== question,
+      isFieldObsolete: (question) => (pageView(screen, 'recovery').field?.ticket ?? question) !== question,
       isHere,
       change(next) {
         const isNew = next.question !== asked.question;

@@ -2,7 +2,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { recoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { clipMiddle } from '../../text/width.ts';
+import { truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
@@ -127,7 +127,7 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
     // Paths are clipped in the middle so that the file name stays visible.
-    rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),
+    rows: choiceLines(rows.map((one) => ({ ...one, value: truncateMiddle(one.value, columns - beforeValue) }))),
     keys: rows.map(({ key }) => key),
     title: row.label,
     details: [...choiceDetails(row, columns), blank, ...plannedStepLines(steps, columns).slice(0, -1)],

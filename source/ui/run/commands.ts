@@ -125,7 +125,7 @@ export function findReportBlocker(screen: Screen): string | null {
 
 export async function copyReport(screen: Screen): Promise<void> {
   const report = getRunProgress(screen.upgrade.run.getState())?.report;
-  if (report) screen.showNote(await screen.takeAway.copy(report));
+  if (report) screen.showNote(await screen.exporter.copy(report));
 }
 
 /** Returns true if the run is paused, or will pause after the node in progress. */

@@ -53,7 +53,7 @@ function runSilencePage(view: ViewStore, run: Pick<RunSource, 'getState'>, openF
   return {
     question: () => getVisiblePromptTicket(view.getState(), run.getState()),
     asked: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
-    isTypedForNothing: (question) => {
+    isFieldObsolete: (question) => {
       const field = view.getState().pageViews.run?.field ?? null;
       return field !== null && !isAbout(field, run.getState(), question);
     },

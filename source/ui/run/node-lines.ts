@@ -66,7 +66,7 @@ const getTurnDurationMs = ({ startedAt, endedAt }: TurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
-function describeWaitTime({ state, sightings, turns }: RunProgress, now: number): string {
+function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, now: number): string {
   const observation = state.nodes[state.at]?.seen ?? null;
   const isAway = observation !== null && !observation.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
@@ -89,9 +89,9 @@ function describeWaitTime({ state, sightings, turns }: RunProgress, now: number)
  * @param space - the number of lines that they should fit in
  */
 export function workLines({ run, now, columns }: NodeLinesInput, room: number): readonly Line[] {
-  const { state, step, sightings } = run;
+  const { state, step, milestones: sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
-  const rows = nodeSteps({ state, step, sightings });
+  const rows = nodeSteps({ state, step, milestones: sightings });
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);

@@ -8,7 +8,7 @@ import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Action, Phase, RunState } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { fitParts } from '../../text/width.ts';
+import { joinToFit } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -218,7 +218,7 @@ export function runLayout(screen: Screen, columns: number, pageRows: number, now
   const gap = hasRoomForGaps(screen) ? [blank] : [];
   const above = [
     ...gap,
-    toLine(` ${fitParts(headParts(run, now), columns - 2)}`, 'bold'),
+    toLine(` ${joinToFit(headParts(run, now), columns - 2)}`, 'bold'),
     ...theirs,
     ...nodesWithWork(screen, input, rows - 2 * gap.length, below),
     ...gap,

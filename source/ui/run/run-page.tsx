@@ -3,7 +3,7 @@ import { type ReactElement, useMemo } from 'react';
 import { kernelLog, sourceKey } from '../../domain/logs/source.ts';
 import type { RunNode } from '../../domain/run/types.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
-import { clip } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { Lines, LineText, Rule } from '../components/lines.tsx';
 import { notchOfText, textAt, useMouseArea } from '../components/mouse-areas.tsx';
@@ -61,7 +61,7 @@ function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly
       {shown.length === 0 ? <Text dimColor> nothing yet</Text> : null}
       {shown.map((line, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place, see above.
-        <Text key={index} wrap="truncate">{` ${clip(line, columns - 2) || ' '}`}</Text>
+        <Text key={index} wrap="truncate">{` ${truncate(line, columns - 2) || ' '}`}</Text>
       ))}
     </Box>
   );
@@ -117,8 +117,8 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const isOfStep = run?.step?.ticket === run?.state.step?.ticket;
   const area = useMouseArea({
     pane: null,
-    spotAt: (line, column) => (line === 0 ? textAt(steps, column) : null),
-    notch: notchOfText,
+    targetAt: (line, column) => (line === 0 ? textAt(steps, column) : null),
+    wheelSteps: notchOfText,
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

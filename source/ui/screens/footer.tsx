@@ -2,7 +2,7 @@ import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { keyLabel } from '../../domain/own-keys.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
 import { textAt, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
@@ -108,7 +108,7 @@ function FieldLine({
   columns,
   colours,
 }: Omit<FooterProps, 'screen'> & { readonly field: OpenField }): ReactElement {
-  const label = clip(field.label, columns - minFieldWidths.besideLabel);
+  const label = truncate(field.label, columns - minFieldWidths.besideLabel);
   const note = getFieldNote(field);
   const room = columns - displayWidth(label) - 3;
   // This leaves space for the cursor after the text, and for a blank after the cursor.
@@ -121,7 +121,7 @@ function FieldLine({
       </Box>
       <Box flexShrink={0}>
         <Text wrap="truncate" {...(note.isProblem ? { color: 'red' } : { dimColor: true })}>
-          {note.isProblem || noteRoom === displayWidth(note.text) ? clip(note.text, noteRoom) : ''}
+          {note.isProblem || noteRoom === displayWidth(note.text) ? truncate(note.text, noteRoom) : ''}
         </Text>
       </Box>
     </Box>
@@ -137,8 +137,8 @@ interface KeysLineProps {
 function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
   const area = useMouseArea({
     pane: null,
-    spotAt: (_line, column) => textAt([span(filter), ...keys], column),
-    notch: () => 0,
+    targetAt: (_line, column) => textAt([span(filter), ...keys], column),
+    wheelSteps: () => 0,
   });
   return (
     <Box ref={area} width={columns}>
@@ -165,7 +165,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const filter = useView((view) => view.filter);
   const open = getActiveField(screen);
   if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
-  if (note !== null) return <Text wrap="truncate">{` ${clip(note, columns - 2)}`}</Text>;
+  if (note !== null) return <Text wrap="truncate">{` ${truncate(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
   const getStatus = ({ unavailable, urgent, footerNow }: Binding): FooterKeyStatus => ({
     canAct: !unavailable?.(screen),

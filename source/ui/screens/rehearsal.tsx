@@ -1,7 +1,7 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
 import { nodeName } from '../../domain/node.ts';
-import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
@@ -26,8 +26,8 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const node = useCluster((state) => state.nodes.byId[address]);
   const width = Math.max(0, ...faults.map(({ name }) => displayWidth(name)));
   const faultLine = ({ name, description, active }: FaultLine): Line => [
-    span(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
-    span(clip(`  ${description}`, columns - width - 8), 'dim'),
+    span(`${active ? '[x]' : '[ ]'} ${fitToWidth(name, width)}`, active ? 'warning' : 'plain'),
+    span(truncate(`  ${description}`, columns - width - 8), 'dim'),
   ];
   // The description always takes two lines, so that the list keeps its height.
   const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
@@ -83,7 +83,7 @@ export function Rehearsal({ screen, columns, rows }: RehearsalProps): ReactEleme
       <ListRow key={row.fault ?? ''} isSelected={isCursor}>
         {isCursor ? ' ▸ ' : '   '}
         <Text {...(isMarked && row.fault !== null ? { color: 'yellow' } : {})}>
-          {`${isMarked ? '[x]' : '[ ]'} ${toWidth(places[index] ?? '', width)}`}
+          {`${isMarked ? '[x]' : '[ ]'} ${fitToWidth(places[index] ?? '', width)}`}
         </Text>
         {`  ${row.seen}`}
       </ListRow>

@@ -5,7 +5,7 @@ import { describeBundle } from '../../domain/support/words.ts';
 import { counted } from '../../domain/words.ts';
 import type { SupportPart } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { withoutRpc } from '../../views/words.ts';
 import { targetNodes } from '../actions/marks.ts';
 import type { SupportPlan, SupportWanted } from '../core/data-sources.ts';
@@ -130,9 +130,9 @@ function settingAndNodeLines(screen: Screen): readonly Line[] {
   const states = nodes.map(({ address, name }, at) => {
     const [glyph, text, tone] = describeNodeStatus(findNodeProgress(screen, address));
     const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
-    return [span(toWidth(names[at] ?? name, width)), span(`  ${state}`, tone)];
+    return [span(fitToWidth(names[at] ?? name, width)), span(`  ${state}`, tone)];
   });
-  return [...choiceLines(settings.map((one) => ({ ...one, label: toWidth(one.label, width) }))), ...states];
+  return [...choiceLines(settings.map((one) => ({ ...one, label: fitToWidth(one.label, width) }))), ...states];
 }
 
 /** Returns the directory, or the command for the selected node. */
@@ -229,7 +229,7 @@ export const supportBindings: readonly Binding[] = [
     keys: ['B'],
     focus: ['table'],
     footer: null,
-    isOfRow: true,
+    isRowAction: true,
     description: 'collect support bundles: logs and resources, one file per node; changes nothing',
     unavailable: (screen) =>
       targetNodes(screen).length === 0 ? 'no node is selected' : findPermissionBlocker(screen.cluster(), 'support'),

@@ -84,7 +84,7 @@ export async function copyTabCommands(screen: Screen): Promise<void> {
     return planned === null ? [] : [screen.upgrade.shown(planned)];
   });
   if (lines.length === 0) screen.showNote('no command to copy, because no endpoint is known');
-  else screen.showNote(await screen.takeAway.copy(lines.join('\n')));
+  else screen.showNote(await screen.exporter.copy(lines.join('\n')));
 }
 
 /** Refreshes the tab and the live view. */

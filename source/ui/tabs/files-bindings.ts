@@ -87,7 +87,7 @@ async function openFile(screen: Screen, path: string): Promise<void> {
     screen.showNote(file.problem);
     return;
   }
-  const problem = await screen.takeAway.open('pager', file.lines, `${screen.nodeName(address)} ${path}`, () => 1);
+  const problem = await screen.exporter.open('pager', file.lines, `${screen.nodeName(address)} ${path}`, () => 1);
   screen.showNote(problem ?? `closed ${path}`);
 }
 

@@ -1,5 +1,5 @@
 import { userKey } from '../../domain/own-keys.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Detail, linesOfDetail, type Section, type SheetRow, type SheetTone } from '../../views/sheet.ts';
 import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
 import { exactCommandLines } from '../text/commands.ts';
@@ -80,7 +80,7 @@ function nameRows(names: readonly string[], room: number, height = 1): readonly 
   if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > room) return nameRows(names, room, height + 1);
   return Array.from({ length: height }, (_, row) =>
     lists
-      .map((list, at) => toWidth(list[row] ?? '', widths[at] ?? 0))
+      .map((list, at) => fitToWidth(list[row] ?? '', widths[at] ?? 0))
       .join('')
       .trimEnd(),
   );

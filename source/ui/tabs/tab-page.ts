@@ -5,7 +5,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { andMore, listed } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import { displayWidth, fitParts } from '../../text/width.ts';
+import { displayWidth, joinToFit } from '../../text/width.ts';
 import type { Detail, Section, Sheet, SheetRow, TabName } from '../../views/sheet.ts';
 import { tabNames, tabs } from '../../views/tabs/tabs.ts';
 import { partCommandText } from '../../views/tabs/wanted.ts';
@@ -150,11 +150,11 @@ const paceText = (everyMs: number | null): string =>
 /** Returns the command that prints the same data and the refresh interval, as far as they fit. */
 function commandText(screen: Screen, tab: TabName, columns: number): string {
   const [first, ...others] = tabCommands(screen, tab);
-  if (first === undefined) return fitParts(['', 'from the live view'], columns);
+  if (first === undefined) return joinToFit(['', 'from the live view'], columns);
   const more = andMore(others.length);
   const pace = followedText(screen, tab) ?? paceText(tabs[tab].everyMs);
   const whole = ` · talosctl ${quoteForShell(first)}${more} · ${pace}`;
-  return displayWidth(whole) <= columns ? whole : fitParts(['', pace], columns);
+  return displayWidth(whole) <= columns ? whole : joinToFit(['', pace], columns);
 }
 
 function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {

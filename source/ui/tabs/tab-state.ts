@@ -98,13 +98,13 @@ export function wantedTab(screen: Screen): WantedTab | null {
   const { pages, dialog, node } = screen.view.getState();
   const tab = tabOfPage(pages.at(-1));
   if (tab === null || dialog !== 'none' || node.address === null) return null;
-  const { parts, everyMs, forgets, hasRates = false } = tabs[tab];
+  const { parts, everyMs, shouldDiscard: forgets, hasRates = false } = tabs[tab];
   const record = screen.cluster().nodes.byId[node.address] ?? null;
   return {
     address: node.address,
     parts: parts(node.choices, record),
     everyMs,
     hasRates,
-    forgets: typeof forgets === 'function' ? forgets(node.choices) : (forgets ?? false),
+    shouldDiscard: typeof forgets === 'function' ? forgets(node.choices) : (forgets ?? false),
   };
 }

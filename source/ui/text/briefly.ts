@@ -1,4 +1,4 @@
-import { clip, displayWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 
 /**
  * Returns the longest form of a key's description that fits. Each description starts with a clause that can stand
@@ -11,5 +11,5 @@ export function briefly(description: string, reason: string | null, columns: num
   );
   const forms = [description, ...clauses.map(({ index }) => description.slice(0, index)).reverse()];
   const withReason = reason === null ? [] : forms.map((form) => `${form} (not now: ${reason})`);
-  return [...withReason, ...forms].find((form) => displayWidth(form) <= columns) ?? clip(description, columns);
+  return [...withReason, ...forms].find((form) => displayWidth(form) <= columns) ?? truncate(description, columns);
 }

@@ -1,6 +1,6 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { counted } from '../../domain/words.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { hanging, type Line, span, statusGlyphs, toLine } from './lines.ts';
 
 /** What the checks of the wizard, of the other plans and of a run have in common. */
@@ -40,8 +40,8 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
     // The word before the title already says "reading", and the title may say what.
     const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
     return [
-      span(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
-      span(`${toWidth(title, width)}${gap}${text}`),
+      span(`${statusGlyphs[status]} ${hasWord ? fitToWidth(word, statusWidth) + gap : ''}`, status),
+      span(`${fitToWidth(title, width)}${gap}${text}`),
     ];
   });
 }

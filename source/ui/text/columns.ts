@@ -1,4 +1,4 @@
-import { clipMiddle, displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncateMiddle } from '../../text/width.ts';
 import type { SheetColumn } from '../../views/sheet.ts';
 
 export const columnGap = 2;
@@ -75,5 +75,5 @@ export function placeColumns(
 /** Returns the row's cell, padded or clipped to the width of its column. */
 export function cellText(cells: Row, { at, width, align, isName }: PlacedColumn): string {
   const cell = cells[at] ?? '';
-  return toWidth(isName ? clipMiddle(cell, width) : cell, width, align);
+  return fitToWidth(isName ? truncateMiddle(cell, width) : cell, width, align);
 }

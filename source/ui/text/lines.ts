@@ -1,5 +1,5 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
-import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import type { Key } from '../input/keys.ts';
 
@@ -81,7 +81,7 @@ export function labelled(
   width: number = labelWidth,
 ): readonly Line[] {
   return wrapped(text, columns - width - 3).map((part, index) => [
-    span(` ${toWidth(index === 0 ? label : '', width)} `, 'dim'),
+    span(` ${fitToWidth(index === 0 ? label : '', width)} `, 'dim'),
     span(part, tone),
   ]);
 }

@@ -1,6 +1,6 @@
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { counted } from '../../domain/words.ts';
-import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import {
   entryGlyph,
   entrySubject,
@@ -31,7 +31,7 @@ function formatEntryBlocks(entries: readonly TimelineEntry[], now: number, colum
   const timeWidth = getMaxWidth(entries.map(formatTime));
   const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubject)));
   return entries.map((entry) => {
-    const subject = entry.nodes.length === 0 ? '' : `${toWidth(shortSubject(entry), subjectWidth)}  `;
+    const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubject(entry), subjectWidth)}  `;
     const indent = timeWidth + 3 + displayWidth(subject);
     const [first = '', second = '', ...rest] = wrapWords(entryText(entry), Math.max(10, columns - indent));
     const isGap = entry.kind === 'unwatched';

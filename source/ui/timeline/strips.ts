@@ -2,7 +2,7 @@ import { hourMs } from '../../domain/duration.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { formatDayAndTime } from '../../views/timeline/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { blank, type Line, span } from '../text/lines.ts';
@@ -63,13 +63,13 @@ export function timelineStrips(screen: Screen, columns: number): readonly Line[]
   const width = columns - nameWidth - 6;
   const start = formatDayAndTime(clock - stripSpan(entries, clock), clock);
   const legend = '█ problem  ▲ warning  ● event  · not watched';
-  const axis = `${start}${toWidth(legend, Math.floor((width + legend.length) / 2) - start.length, 'right')}`;
+  const axis = `${start}${fitToWidth(legend, Math.floor((width + legend.length) / 2) - start.length, 'right')}`;
   return [
     blank,
     ...shown.map((node) => [
-      span(`   ${toWidth(nodeName(node), nameWidth)}  `, 'bold'),
+      span(`   ${fitToWidth(nodeName(node), nameWidth)}  `, 'bold'),
       ...stripMarks(entries, node.address, clock, width).map((mark) => marks[mark]),
     ]),
-    [span(`${' '.repeat(nameWidth + 5)}${toWidth(axis, width - 3)}now`, 'dim')],
+    [span(`${' '.repeat(nameWidth + 5)}${fitToWidth(axis, width - 3)}now`, 'dim')],
   ];
 }

@@ -111,7 +111,7 @@ export function commandTexts(screen: Screen): readonly string[] {
 
 export async function copyCommands(screen: Screen): Promise<void> {
   screen.showNote(
-    await screen.takeAway.copy(
+    await screen.exporter.copy(
       commandTexts(screen)
         .map((text) => `${text}\n`)
         .join(''),

@@ -11,7 +11,7 @@ import { kubernetesOffers } from '../../domain/upgrade-k8s/offers.ts';
 import { counted, formatAllCount } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
@@ -164,7 +164,7 @@ function targetListLines(screen: Screen, columns: number): readonly Line[] {
     const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : sameTarget(chosen, row.target);
     const box = isChosen ? '●' : ' ';
     const cells = isVersionRow(row)
-      ? texts.map((text, column) => toWidth(text, getColumnWidth(column)))
+      ? texts.map((text, column) => fitToWidth(text, getColumnWidth(column)))
       : texts.filter((text) => text !== '');
     const fitting = cells.filter(
       (_, at) => at < keptCells || displayWidth(cells.slice(0, at + 1).join(gap)) <= columns - marksWidth,

@@ -71,5 +71,5 @@ export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
   const shown = getFilteredViewTable(screen, name).rows.find(
     ({ key }) => row !== undefined && key === view.getKey(row),
   );
-  if (shown) screen.showNote(await screen.takeAway.copy([shown.key, ...shown.cells].join('  ')));
+  if (shown) screen.showNote(await screen.exporter.copy([shown.key, ...shown.cells].join('  ')));
 }

@@ -134,7 +134,7 @@ function marked(row: SheetRow, differences: readonly Difference[], talosVersion:
 export const configurationTab: TabDefinition = {
   title: 'config',
   everyMs: 120_000,
-  forgets: true,
+  shouldDiscard: true,
   parts: () => [want('machineConfiguration')],
   sheet(input) {
     const { choices, read, node, comparison } = input;

@@ -110,7 +110,7 @@ function containerRow(container: Container, kind: 'pod' | 'talos', use: Figures,
 }
 
 function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
-  const { restarts, lastEnd, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
+  const { restarts, lastExitReason: lastEnd, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
   const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
   const wasKilled = lastEnd === 'OOMKilled';
   const isKnown = containers.length > 0;

@@ -22,7 +22,7 @@ import {
   volumeRows,
 } from './disk-rows.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { type WantedPart, want, wantedKey } from './wanted.ts';
+import { type PartRequest, want, wantedKey } from './wanted.ts';
 
 const mountColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', grows: true, max: 44, isName: true },
@@ -86,7 +86,7 @@ const asResources = [want('disks'), want('systemDisk'), want('partitions'), want
 const asTable = [want('diskTable')];
 
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
-function diskParts(node: NodeRecord | null): readonly WantedPart[] {
+function diskParts(node: NodeRecord | null): readonly PartRequest[] {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   const hasResources = isFrom('1.8', version);
   if (hasResources === null) return [...asResources, ...asTable];

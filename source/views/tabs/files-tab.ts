@@ -22,7 +22,7 @@ import {
   sizedEntries,
 } from './file-entries.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { type WantedPart, want, wantedKey } from './wanted.ts';
+import { type PartRequest, want, wantedKey } from './wanted.ts';
 
 function entryJson({ entry, bytes }: SizedEntry): unknown {
   const { isWhole: _, modifiedAt, ...rest } = entry;
@@ -105,7 +105,7 @@ function folderSheet(input: TabInput): Sheet {
         none: 'the directory is empty',
       },
     ],
-    notes: folder?.mayLack ? [notAll] : [],
+    notes: folder?.mayBeIncomplete ? [notAll] : [],
   };
 }
 
@@ -188,7 +188,7 @@ function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
     const reason = kind === 'permission' ? 'not allowed' : 'could not be calculated';
     return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'bad' }];
   }
-  return lastValue(loaded)?.mayLack ? [notAll] : [];
+  return lastValue(loaded)?.mayBeIncomplete ? [notAll] : [];
 }
 
 function usageSheet(input: TabInput): Sheet {
@@ -219,7 +219,7 @@ const confirmSecretFileNote = (path: string): Detail => ({
   tone: 'warning',
 });
 
-function listRequiredParts({ files: { path, mode, measured } }: TabChoices): readonly WantedPart[] {
+function listRequiredParts({ files: { path, mode, measured } }: TabChoices): readonly PartRequest[] {
   if (mode === 'list') return [want('list', path)];
   return [want('usage', measured ?? path), want('list', path), want('mounts')];
 }

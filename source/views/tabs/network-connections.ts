@@ -20,7 +20,7 @@ import { selectNodeNames } from '../../state/selectors.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
 import type { TabChoices, TabInput } from './tab.ts';
-import { type WantedPart, want, wantedKey } from './wanted.ts';
+import { type PartRequest, want, wantedKey } from './wanted.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
 export const statesText = (connections: readonly Connection[]): string =>
@@ -190,7 +190,7 @@ const getNetstatArgs = ({ hasPrograms }: Choice): readonly string[] => (hasProgr
  * Reads connections with and without programs, because talosctl may crash if a node does not name a process
  * (cmd/talosctl/cmd/talos/netstat.go).
  */
-export const connectionParts = (choice: Choice): readonly WantedPart[] => [
+export const connectionParts = (choice: Choice): readonly PartRequest[] => [
   want('connections'),
   ...(choice.hasPrograms ? [want('connections', ...getNetstatArgs(choice))] : []),
 ];

@@ -15,7 +15,7 @@ import {
 import { counted } from '../../domain/words.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import { blockColumn } from '../../text/blocks.ts';
+import { renderGraphColumn } from '../../text/blocks.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
 import { describeLoadedValue, explainMissingValue, factRow, labelColumn, pairs, type TonedText } from '../words.ts';
 import type { TabInput } from './tab.ts';
@@ -35,7 +35,7 @@ function formatSparkline({ values, minutes }: Graph): { line: string; span: stri
   const [lowest, highest] = [percentText(Math.min(...measured)), percentText(Math.max(...measured))];
   const range = lowest === highest ? 'steady' : `${lowest} to ${highest}`;
   return {
-    line: shown.flatMap((value) => blockColumn(value === null ? null : value / 100, 1)).join(''),
+    line: shown.flatMap((value) => renderGraphColumn(value === null ? null : value / 100, 1)).join(''),
     span: `${range} in ${(minutes * shown.length) / values.length} min`,
   };
 }

@@ -17,7 +17,7 @@ import type { Section, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import { isSensitive, resourceTableSheet, secretsHidden, secretsShown, shownTable } from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { type WantedPart, want, wantedKey } from './wanted.ts';
+import { type PartRequest, want, wantedKey } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 const columns: readonly SheetColumn[] = [
@@ -233,7 +233,7 @@ const refused: Sheet = {
   notes: [{ label: null, text: '✖ this is not a valid name', tone: 'bad' }],
 };
 
-function listRequiredParts({ resources }: TabChoices): readonly WantedPart[] {
+function listRequiredParts({ resources }: TabChoices): readonly PartRequest[] {
   const { type, id, isWatched } = resources;
   if (isRefused(resources)) return [];
   if (type === null) return [want('resourceTypes')];
@@ -268,7 +268,7 @@ function buildJson(input: TabInput): unknown {
 export const resourcesTab: TabDefinition = {
   everyMs: 30_000,
   // The content may be secret, except for the list of types and most tables.
-  forgets: ({ resources: { type, id, isWatched } }) =>
+  shouldDiscard: ({ resources: { type, id, isWatched } }) =>
     type !== null && (id !== null || isWatched || isSensitiveName(type)),
   parts: listRequiredParts,
   sheet: buildSheet,

@@ -13,7 +13,7 @@ import {
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { describeLoadedValue, explainMissingValue, type TonedText } from '../words.ts';
 import type { TabInput } from './tab.ts';
-import { type WantedPart, want, wantedKey } from './wanted.ts';
+import { type PartRequest, want, wantedKey } from './wanted.ts';
 
 export const lineColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },
@@ -187,7 +187,7 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
 }
 
 /** `part` is the part that holds the kernel arguments. */
-export function machineSection(input: TabInput, { part }: WantedPart): Section {
+export function machineSection(input: TabInput, { part }: PartRequest): Section {
   const { read, node } = input;
   const state = getSecurityState(input);
   const isFile = part === 'kernelProtectionFile';
@@ -259,7 +259,7 @@ export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncrypt
   lastValue(read('encryption').loaded) ?? lastValue(read('mountEncryption').loaded);
 
 /** `part` is the part that holds the volumes. */
-export function volumesSection(input: TabInput, { part }: WantedPart): Section {
+export function volumesSection(input: TabInput, { part }: PartRequest): Section {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));
   return {

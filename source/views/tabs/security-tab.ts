@@ -22,10 +22,13 @@ import {
   volumesSection,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { type WantedPart, want } from './wanted.ts';
+import { type PartRequest, want } from './wanted.ts';
 
 /** Older Talos versions report the same data through different commands. */
-function selectPartsForVersion(node: NodeRecord | null): { readonly kernel: WantedPart; readonly volumes: WantedPart } {
+function selectPartsForVersion(node: NodeRecord | null): {
+  readonly kernel: PartRequest;
+  readonly volumes: PartRequest;
+} {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   return {
     kernel: isFrom('1.11', version) === false ? kernelFile : kernelResource,

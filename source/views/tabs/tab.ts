@@ -5,7 +5,7 @@ import type { FileSort } from '../../domain/tabs/files.ts';
 import type { PodSort } from '../../domain/tabs/pods.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { PartName, PartValue, WantedPart } from '../../talosctl/tabs/parts.ts';
+import type { PartName, PartRequest, PartValue } from '../../talosctl/tabs/parts.ts';
 import type { Sheet } from '../sheet.ts';
 
 /** These are the user's choices in the tabs of the node screen. */
@@ -87,11 +87,11 @@ export interface TabDefinition {
   /** A visible tab refreshes this long after its last response. If this is null, only `r` refreshes it. */
   readonly everyMs: number | null;
   /** If this holds, the tab's data is discarded when the tab is hidden, because it contains secrets. */
-  readonly forgets?: true | ((choices: TabChoices) => boolean);
+  readonly shouldDiscard?: true | ((choices: TabChoices) => boolean);
   /** This is set if the tab shows rates, which need two readings. */
   readonly hasRates?: true;
   /** Returns the parts to read in addition to the live view. `node` is null while the node is unknown. */
-  parts(choices: TabChoices, node: NodeRecord | null): readonly WantedPart[];
+  parts(choices: TabChoices, node: NodeRecord | null): readonly PartRequest[];
   /** Lists the live view's commands whose data the tab shows, e.g. `['service']`. The tab does not run them. */
   live?(input: TabInput): readonly (readonly string[])[];
   /** This must be pure, so that the same input gives the same sheet. */

@@ -1,9 +1,9 @@
 import { partKey } from '../../state/tabs/tab-store.ts';
-import { getPartCommand, type PartName, type WantedPart } from '../../talosctl/tabs/parts.ts';
+import { getPartCommand, type PartName, type PartRequest } from '../../talosctl/tabs/parts.ts';
 
-export { getPart, getPartCommand, type WantedPart } from '../../talosctl/tabs/parts.ts';
+export { getPart, getPartCommand, type PartRequest } from '../../talosctl/tabs/parts.ts';
 
-export function want(part: PartName, ...args: readonly string[]): WantedPart {
+export function want(part: PartName, ...args: readonly string[]): PartRequest {
   return { part, words: args };
 }
 

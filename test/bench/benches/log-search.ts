@@ -9,7 +9,7 @@ import { compileLogFilter, readFilter } from '../../../source/domain/logs/filter
 import type { Level } from '../../../source/domain/logs/level.ts';
 import { select } from '../../../source/domain/logs/selection.ts';
 import { containerLog, serviceLog } from '../../../source/domain/logs/source.ts';
-import { limitBacktracking } from '../../../source/text/linear-regex.ts';
+import { limitRegexBacktracking } from '../../../source/text/linear-regex.ts';
 import { type Figure, figure, percentile } from '../report.ts';
 
 const lineCount = 1_000_000;
@@ -43,7 +43,7 @@ const searches: readonly Search[] = [
 
 /** Search and filter over a million kept lines, in slices as the screen does it, beside grep on the same bytes. */
 export async function logSearch(): Promise<readonly Figure[]> {
-  limitBacktracking();
+  limitRegexBacktracking();
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-bench-'));
   try {
     const path = join(folder, 'lines');

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { explainedChannel } from '../../../source/commands/logs/cluster.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Runner } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
 const endpoint = '192.0.2.1';
 const node = '192.0.2.9';
@@ -11,13 +11,13 @@ const node = '192.0.2.9';
 /** What is said of the node when talosctl cannot connect to this address. */
 async function errorWithout(address: string) {
   const stderr = `${node}: error getting server version: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${address}:50000: connect: connection refused"\n`;
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: async () => ({ stdout: '', stderr, exitCode: 1, durationMs: 1, failure: null }),
     follow: () => Promise.reject(new Error('nothing is followed')),
     stop: () => Promise.resolve(),
   };
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
-  const channel = createChannel(createClient(runner), createEndpoints([endpoint]), unheard);
+  const channel = createChannel(createTalosClient(runner), createEndpoints([endpoint]), unheard);
   const explained = explainedChannel(channel, [endpoint], [{ sources: ['talosconfig'] }]);
   return (await explained.readFact('hostname', [node])).errors.get(node);
 }

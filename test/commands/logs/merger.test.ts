@@ -87,7 +87,7 @@ describe('lines of several logs', () => {
     archive.mark(a, { kind: 'gap', from: 2, to: 3 });
     expect(taken(merger, rings)).toEqual(['before', '<gap>']);
     expect(taken(merger, rings)).toEqual([]);
-    archive.remark(a, 1, { kind: 'reboot', from: 2, to: 3 });
+    archive.replaceMark(a, 1, { kind: 'reboot', from: 2, to: 3 });
     put(archive, a, 'after', 4);
     expect(taken(merger, rings)).toEqual(['<reboot>', 'after']);
     expect(taken(merger, rings)).toEqual([]);

@@ -4,8 +4,8 @@ import { resolveNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Call, CallResult, Runner } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
 const member = (hostname: string, address: string) => ({
   node: '192.0.2.1',
@@ -37,9 +37,9 @@ const settings = {
   certificateNotAfter: null,
 } as unknown as Settings;
 
-function open(answer: (call: Call) => Partial<CallResult>) {
+function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   const calls: string[] = [];
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     async run(call) {
       calls.push(call.command.join(' '));
       return { stdout: '', stderr: '', exitCode: 0, durationMs: 1, failure: null, ...answer(call) };
@@ -47,7 +47,7 @@ function open(answer: (call: Call) => Partial<CallResult>) {
     follow: () => Promise.reject(new Error('nothing is followed')),
     stop: () => Promise.resolve(),
   };
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(settings.endpoints), events);
   const cluster: LoggedCluster = { client, channel, stop: runner.stop };

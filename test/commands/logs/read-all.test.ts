@@ -4,8 +4,8 @@ import { createArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Runner, StreamCall } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { StreamCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
@@ -28,7 +28,7 @@ afterEach(() => vi.useRealTimers());
 
 async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) => serviceLog(node, 'etcd'))) {
   const calls: StreamCall[] = [];
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),
     async follow(call) {
       calls.push(call);
@@ -41,7 +41,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
     },
     stop: () => Promise.resolve(),
   };
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(endpoints), events);
   const archive = createArchive(1_000_000);

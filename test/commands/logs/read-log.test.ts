@@ -5,8 +5,8 @@ import { createArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Runner, StreamCall } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { StreamCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 
 const [first, second] = ['192.0.2.1', '192.0.2.2'];
@@ -20,7 +20,7 @@ interface Said {
 
 function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster; calls: string[] } {
   const calls: string[] = [];
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),
     async follow(call) {
       calls.push(`${call.command.join(' ')} -e ${call.endpoint} -n ${call.nodes.join(',')}`);
@@ -31,7 +31,7 @@ function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster;
     },
     stop: () => Promise.resolve(),
   };
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints([first, second]), events);
   return { cluster: { client, channel, stop: runner.stop }, calls };

@@ -9,8 +9,8 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import { table } from '../../../source/simulator/go-format.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Runner } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
 type Role = NodeRecord['announced']['role'];
 
@@ -25,14 +25,14 @@ function listing(node: string): string {
   return table([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
 }
 
-const runner: Runner = {
+const runner: TalosctlRunner = {
   async run({ nodes }) {
     return { stdout: listing(nodes[0] ?? ''), stderr: '', exitCode: 0, durationMs: 1, failure: null };
   },
   follow: () => Promise.reject(new Error('nothing is followed')),
   stop: () => Promise.resolve(),
 };
-const client = createClient(runner);
+const client = createTalosClient(runner);
 const channel = createChannel(client, createEndpoints(['a']), { onAnswer: () => {}, onFailure: () => {} });
 const cluster: LoggedCluster = { client, channel, stop: runner.stop };
 

@@ -55,50 +55,50 @@ const troubles = [
   {
     name: 'etcd fails on the node',
     faults: [on('restore-fails')],
-    says: /could not be restored: .*no space left.*\n.*must be wiped before the next try/,
+    wording: /could not be restored: .*no space left.*\n.*must be wiped before the next try/,
     changes: [wiped, ordered, wiped, ordered, restarted],
   },
   {
     name: 'the order is forgotten in a restart',
     faults: [on('restore-forgotten')],
-    says: /still has no data\. A reboot interrupts the restore/,
+    wording: /still has no data\. A reboot interrupts the restore/,
     changes: [wiped, ordered, restarted],
   },
   {
     name: 'the clock is wrong',
     faults: [on('clock-off', ryzen)],
-    says: /waiting for time sync on ryzen/,
+    wording: /waiting for time sync on ryzen/,
     changes: [wiped, ordered, restarted],
   },
   {
     name: 'the disk cannot be wiped',
     faults: [on('reset-fails', ryzen)],
-    says: /it could not wipe its disk: switch it off and on/,
+    wording: /it could not wipe its disk: switch it off and on/,
     changes: [wiped, ordered, restarted],
   },
   {
     name: 'another one does not join',
     faults: [on('etcd-not-joining', m1mac)],
-    says: /To see why m1mac does not join/,
+    wording: /To see why m1mac does not join/,
     changes: [wiped, ordered, restarted],
   },
   {
     name: 'a kubelet does not start again',
     faults: [on('service-fails', nas)],
-    says: /kubelet failed: .*talos-tui logs nas -s kubelet/,
+    wording: /kubelet failed: .*talos-tui logs nas -s kubelet/,
     changes: [wiped, ordered, restarted],
   },
 ] as const;
 
 it.each(troubles)(
   '$name',
-  async ({ faults, says, changes }) => {
+  async ({ faults, wording, changes }) => {
     const { lab, file } = await lost(...faults);
     const said: string[] = [];
     const mend = (words: string): void => {
       said.push(words);
       // Whoever reads it mends it.
-      if (!says.test(words)) return;
+      if (!wording.test(words)) return;
       for (const { name, node } of faults) lab.runner.clear(name, node);
       if (words.includes('switch it off and on')) {
         lab.runner.clear('resetting', ryzen);
@@ -112,7 +112,7 @@ it.each(troubles)(
       // A machine that was switched off and on is back by then.
       await vi.advanceTimersByTimeAsync(60_000);
     }
-    expect(said.join('\n')).toMatch(says);
+    expect(said.join('\n')).toMatch(wording);
     expect(said.join('\n')).toContain('etcd is restored, and all control planes that respond are members');
     expect(lab.changes()).toEqual(changes);
     expect(cordoned(lab)).toEqual(['intel']);

@@ -14,8 +14,8 @@ import type { Scenario } from '../../../source/simulator/practice.ts';
 import { openAudit } from '../../../source/state/audit.ts';
 import { createSurvey } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
-import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
 const realImmediate = setImmediate;
@@ -98,8 +98,8 @@ export async function openRestoreLab(
     const first: (() => Promise<void>)[] = [];
     const audit = openAudit(folder);
     const run: typeof runner.run = (call) => intercept?.(call, () => runner.run(call)) ?? runner.run(call);
-    const client = createClient(
-      auditedRunner({ ...runner, run }, (call) => audit.note({ cluster: 'homelab', ...call })),
+    const client = createTalosClient(
+      createAuditedRunner({ ...runner, run }, (call) => audit.note({ cluster: 'homelab', ...call })),
     );
     const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
     const survey = createSurvey({

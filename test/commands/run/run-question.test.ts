@@ -13,7 +13,7 @@ const lines = (view: RunView): readonly string[] => {
   return asked ? questionLines(asked.question) : [];
 };
 const wanted = (state: RunState, choice: Choice) =>
-  runQuestion(ours(state), { choice, stand: getRunStateKey(state) }, shown);
+  runQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
 
 describe('the question of a run', () => {
   it('shows everything before a node goes down, and takes its name alone', () => {
@@ -94,10 +94,10 @@ describe('the question of a run', () => {
     expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to stop talosctl, or "back".');
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
     expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');
-    const stand = getRunStateKey(run.state());
+    const stateKey = getRunStateKey(run.state());
     run.end(exit(0), 'yes');
     run.see(upgraded);
-    const later = runQuestion(ours(run.state()), { choice: 'abort', stand }, shown);
+    const later = runQuestion(ours(run.state()), { choice: 'abort', stateKey }, shown);
     expect(later?.question.typed).toBeNull();
   });
 

@@ -20,7 +20,7 @@ interface Draw {
   readonly word: 'right' | 'wrong' | 'next' | 'empty';
   readonly isBlocked: boolean;
   readonly isOther: boolean;
-  readonly isSo: boolean;
+  readonly isGoalReached: boolean;
   readonly end: CommandEnd;
 }
 
@@ -42,7 +42,7 @@ const draws: fc.Arbitrary<Draw> = fc.record({
   ),
   isBlocked: fc.integer({ min: 0, max: 5 }).map((number) => number === 0),
   isOther: fc.integer({ min: 0, max: 9 }).map((number) => number === 0),
-  isSo: fc.integer({ min: 0, max: 3 }).map((number) => number > 0),
+  isGoalReached: fc.integer({ min: 0, max: 3 }).map((number) => number > 0),
   end: fc.constantFrom<CommandEnd>(
     { kind: 'taken' },
     { kind: 'taken' },
@@ -83,7 +83,7 @@ function eventOf(draw: Draw, { plan: { steps }, at, progress, ticket }: ActionSt
     case 'ended':
       return { type, ...late, end: draw.end };
     case 'watched':
-      return { type, ...late, isSo: draw.isSo, words: 'looked' };
+      return { type, ...late, isGoalReached: draw.isGoalReached, words: 'looked' };
     case 'told':
       return { type, ...late, words: 'told' };
     case 'outdated':
@@ -156,7 +156,7 @@ it('whatever comes, in whatever order', () => {
         const end: ActionEvent =
           state.progress[state.at]?.state === 'working'
             ? { type: 'ended', ticket, end: { kind: 'refused', words: 'no' } }
-            : { type: 'watched', ticket, isSo: false, words: 'no' };
+            : { type: 'watched', ticket, isGoalReached: false, words: 'no' };
         state = advanceAction(state, isActionInProgress(state) ? end : { type: 'skipped' }, 0).state;
       }
       hold(state.isOver && !isActionInProgress(state), 'it ends');

@@ -20,7 +20,7 @@ function stateAfter(...events: readonly Told<ActionEvent>[]): ActionState {
 const checked = { type: 'checked', step: first } as const;
 const confirmed = { type: 'confirmed', typed: 'intel' } as const;
 const taken = { type: 'ended', end: { kind: 'taken' } } as const;
-const watched = { type: 'watched', isSo: true, words: 'kubelet runs and is healthy' } as const;
+const watched = { type: 'watched', isGoalReached: true, words: 'kubelet runs and is healthy' } as const;
 const states = ({ progress }: ActionState) => progress.map(({ state }) => state);
 
 it('each step: checked, asked for, done, looked after; then the next', () => {

@@ -43,7 +43,7 @@ describe('cordon', () => {
 describe('uncordon', () => {
   it('leaves the cordon of an administrator, unless that is wanted', () => {
     expect(stepOf(uncordon).blocked).toEqual(['intel was not cordoned by a talos-tui run']);
-    const { blocked, does } = stepOf({ ...uncordon, isAnyones: true });
+    const { blocked, does } = stepOf({ ...uncordon, includesManualCordons: true });
     expect([blocked, does]).toEqual([[], ['Kubernetes can schedule pods on intel again.']]);
   });
 });
@@ -71,7 +71,7 @@ describe('drain', () => {
       blocked: [
         { node: 'intel', pod: 'default/db-0', budget: 'default/db' },
         { node: 'ryzen', pod: 'default/db-1', budget: 'default/db' },
-        { node: 'intel', pod: 'default/web-1', budget: 'default/a and default/b', isForGood: true },
+        { node: 'intel', pod: 'default/web-1', budget: 'default/a and default/b', isIrreversible: true },
       ],
       unmanaged: [{ node: 'intel', pod: 'default/debug' }],
     });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
-import { readErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
+import { parseErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
@@ -13,7 +13,7 @@ it.each([
 ])('health, the doctor and the etcd page report an alarm %s', (_, cell, words) => {
   const names = ['ryzen', 'intel', 'm1mac'] as const;
   const { cluster, own } = doctorInput({
-    cluster: clusterOf(names.map((name) => member(name, readErrorsCell(cell)))),
+    cluster: clusterOf(names.map((name) => member(name, parseErrorsCell(cell)))),
   });
   expect(selectClusterVerdict(cluster).reasons.join()).toContain(words);
   expect(selectDiagnosis(cluster, own).groups.map(({ cause }) => cause.text)).toEqual([`etcd alarm ${words}`]);

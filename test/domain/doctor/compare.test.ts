@@ -52,7 +52,7 @@ function recordedLog(file: string): readonly string[] {
   return lines.map((one) => one.replace(times, (at) => new Date(Date.parse(at) - last + readAt).toISOString()));
 }
 
-const unread = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
+const emptyNodeFacts = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
 const etcd = (state: string, message = ''): readonly Service[] => [
   { id: 'etcd', state, health: 'Fail', message, changedAt: readAt - 3_600_000 },
 ];
@@ -62,7 +62,7 @@ const leaderless = (name: Name, status: Partial<EtcdStatus> = {}) =>
   withStatus(name, { leaderId: null, errors: ['etcdserver: no leader'], ...status });
 const crashing = (name: Name) =>
   homelabNode(name, {
-    etcdStatus: unread,
+    etcdStatus: emptyNodeFacts,
     services: etcd(
       'Waiting',
       'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 2',
@@ -90,14 +90,16 @@ describe('members that cannot reach each other', () => {
 
   it('names the firewall if it also hides a machine that answers directly', () => {
     const cluster = clusterOf([off('ryzen'), intel, m1mac]);
-    const strangers = { [addresses.ryzen]: 'configured' } as const;
-    expect(keysOf({ cluster, strangers, read: { intel: { etcdLog: firewall } } })).toContain('etcd:peers:blocked');
+    const insecureResponses = { [addresses.ryzen]: 'configured' } as const;
+    expect(keysOf({ cluster, insecureResponses, read: { intel: { etcdLog: firewall } } })).toContain(
+      'etcd:peers:blocked',
+    );
   });
 
   it('advises the old addresses, not a restore, after all have moved', () => {
     const cluster = clusterOf(
       names.map((name) => leaderless(name)),
-      { etcdMembers: unread },
+      { etcdMembers: emptyNodeFacts },
     );
     const read = each((own) => ({
       etcdLog: names.flatMap((name, at) => (name === own ? [] : probes(`b${at}`, `192.0.2.${at}`))),
@@ -108,7 +110,7 @@ describe('members that cannot reach each other', () => {
   });
 
   it('does not take machines that are gone for moved ones', () => {
-    const cluster = clusterOf([leaderless('ryzen'), leaderless('intel')], { etcdMembers: unread });
+    const cluster = clusterOf([leaderless('ryzen'), leaderless('intel')], { etcdMembers: emptyNodeFacts });
     const read = each(() => ({ etcdLog: [...probes('b1', '192.0.2.1'), ...probes('b2', '192.0.2.2')] }));
     expect(keysOf({ cluster, read })[0]).toBe('etcd:quorum');
   });
@@ -131,7 +133,7 @@ describe('members that cannot reach each other', () => {
 
 describe('a lost quorum', () => {
   it('needs a restore if the others were wiped, but not if they are off', () => {
-    const wiped = (name: Name) => homelabNode(name, { services: etcd('Preparing'), etcdStatus: unread });
+    const wiped = (name: Name) => homelabNode(name, { services: etcd('Preparing'), etcdStatus: emptyNodeFacts });
     const runWith = (other: typeof off) =>
       causesOf({ cluster: clusterOf([leaderless('ryzen'), other('intel'), other('m1mac')]) }).flatMap(
         ({ run }) => run ?? [],
@@ -152,7 +154,7 @@ describe('a lost quorum', () => {
         errors: ['etcdserver: no leader'],
       },
     });
-    const cluster = clusterOf([alone], { etcdMembers: unread });
+    const cluster = clusterOf([alone], { etcdMembers: emptyNodeFacts });
     const causes = causesOf({ cluster, read: { ryzen: { etcdLog: Array(6).fill(log).flat() } } });
     expect(causes.map(({ text, run }) => [text, run])).toEqual([
       ['etcd has no quorum: 1 of 3 running, 2 needed', undefined],
@@ -224,7 +226,7 @@ describe('the member list', () => {
     const wiped = homelabNode('m1mac', {
       services: etcd('Preparing'),
       etcdMemberId: null,
-      etcdStatus: unread,
+      etcdStatus: emptyNodeFacts,
     });
     expect(causesOf({ cluster: clusterOf([ryzen, intel, wiped]) })[0]).toMatchObject({
       name: 'etcd-join',
@@ -256,7 +258,7 @@ describe('a setting in which one node differs', () => {
       machineType: 'worker',
       identity: 'twin',
       etcdMemberId: null,
-      etcdStatus: unread,
+      etcdStatus: emptyNodeFacts,
     });
     expect(keysOf({ cluster: clusterOf([...homelabNodes, twin]) })).toContain('setting:name');
   });

@@ -88,7 +88,7 @@ describe('the doctor', () => {
   it('does not call a machine off that only the endpoint does not reach', () => {
     const m1mac = homelabNode('m1mac', {}, { contact: failingContact(3) });
     const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), m1mac]);
-    expect(reported(examine({ cluster, strangers: { [addresses.m1mac]: 'configured' } }))).toEqual([
+    expect(reported(examine({ cluster, insecureResponses: { [addresses.m1mac]: 'configured' } }))).toEqual([
       expect.stringMatching(/^m1mac: is on, but does not respond through the endpoint: /),
     ]);
   });
@@ -223,7 +223,7 @@ describe('the doctor', () => {
       homelabNode('intel'),
       homelabNode('m1mac', {}, { contact: failingContact(3) }),
     ]);
-    expect(reported(examine({ cluster, strangers: { [addresses.m1mac]: 'answers' } }))).toEqual([
+    expect(reported(examine({ cluster, insecureResponses: { [addresses.m1mac]: 'answers' } }))).toEqual([
       'm1mac: runs from an image, without a configuration (maintenance mode)',
     ]);
   });
@@ -291,8 +291,8 @@ describe('the doctor', () => {
     const error = { kind: 'certificate', message: 'x509: unknown authority', hint: null } as const;
     const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));
     const cluster = clusterOf(nodes, { trouble: error });
-    const strangers = Object.fromEntries(nodes.map(({ address }) => [address, 'configured'] as const));
-    expect(reported(examine({ cluster, strangers }))).toEqual([
+    const insecureResponses = Object.fromEntries(nodes.map(({ address }) => [address, 'configured'] as const));
+    expect(reported(examine({ cluster, insecureResponses }))).toEqual([
       expect.stringMatching(/^ryzen, intel, m1mac: refuses the talosconfig/),
     ]);
     expect(reported(examine({ cluster }))[0]).toBe('cluster: x509: unknown authority');

@@ -4,7 +4,7 @@ import type { FactName } from '../../../source/domain/node.ts';
 import { nothingExamined } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { partKey } from '../../../source/state/tabs/tab-store.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { parseEtcdMembers } from '../../../source/talosctl/parsers.ts';
 import type { PartName } from '../../../source/talosctl/tabs/parts.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -39,7 +39,7 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
         ? argv.slice(0, 2).join() === command.slice(0, 2).join()
         : questionOf(argv).key === questionOf([...command, '-n', first]).key,
     ) ?? expect.unreachable(`not recorded: ${command.join(' ')}`);
-  const client = createClient({
+  const client = createTalosClient({
     run: async ({ command }) => answer(recorded(command)),
     follow: async () => expect.unreachable(),
     stop: async () => {},

@@ -56,12 +56,12 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   [
     'maintenance',
     'm1mac: runs from an image',
-    { cluster: silent('no-route'), strangers: { [addresses.m1mac]: 'answers' } },
+    { cluster: silent('no-route'), insecureResponses: { [addresses.m1mac]: 'answers' } },
   ],
   [
     'other-secrets',
     'm1mac: refuses the talosconfig',
-    { cluster: silent('certificate'), strangers: { [addresses.m1mac]: 'configured' } },
+    { cluster: silent('certificate'), insecureResponses: { [addresses.m1mac]: 'configured' } },
   ],
   [
     'old-version',
@@ -378,6 +378,6 @@ describe('no harmful advice', () => {
     const message = 'x509: certificate is valid for 127.0.0.1, ::1, not 127.0.9.45';
     const contact = { ...failingContact(3), error: { kind: 'certificate', message, hint: null } } as const;
     const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', {}, { contact })]);
-    expect(causesOf({ cluster, strangers: { [addresses.m1mac]: 'configured' } })).toEqual(['not-responding']);
+    expect(causesOf({ cluster, insecureResponses: { [addresses.m1mac]: 'configured' } })).toEqual(['not-responding']);
   });
 });

@@ -117,7 +117,7 @@ describe('archive', () => {
     appendText(archive, ring, 'x', 100);
     archive.mark(ring, someMark);
     const reboot = { kind: 'reboot', from: 1, to: 2 } as const;
-    for (const line of [0, 1, 2]) archive.remark(ring, line, reboot);
+    for (const line of [0, 1, 2]) archive.replaceMark(ring, line, reboot);
     expect([0, 1, 2].map((line) => ring.mark(line))).toEqual([null, reboot, null]);
     expect(ring.time(1)).toBe(100);
   });
@@ -144,7 +144,7 @@ describe('archive', () => {
     versions.add(archive.version);
     archive.mark(ring, someMark);
     versions.add(archive.version);
-    archive.remark(ring, 1, someMark);
+    archive.replaceMark(ring, 1, someMark);
     versions.add(archive.version);
     archive.close(etcd);
     expect(versions.add(archive.version).size).toBe(6);

@@ -545,7 +545,7 @@ it('waits while Kubernetes is being asked, and goes on without it', () => {
 it.each([
   [{ budget: 'default/web' }, 'add a replica, or wait until the others are Ready'],
   [
-    { budget: 'default/a and default/b', isForGood: true },
+    { budget: 'default/a and default/b', isIrreversible: true },
     'delete all but one of these budgets: Kubernetes never evicts a pod with several',
   ],
 ] as const)('says where %o keeps a pod, what helps, and which nodes are not ready', (own, remedy) => {

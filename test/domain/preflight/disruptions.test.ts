@@ -36,7 +36,7 @@ function budget(changes: Partial<DisruptionBudget> = {}): DisruptionBudget {
     disruptionsAllowed: 0,
     currentHealthy: 1,
     desiredHealthy: 2,
-    letsUnhealthyGo: false,
+    canEvictUnhealthy: false,
     ...changes,
   };
 }
@@ -139,8 +139,8 @@ describe('which evictions are refused', () => {
     ['a pod that is going', { isTerminating: true }, budget(), false],
     ['a pod of a daemon set', { controller: 'DaemonSet' }, budget(), false],
     ['a pod that is not ready', unhealthy, budget(), true],
-    ['a pod that is not ready, AlwaysAllow', unhealthy, budget({ letsUnhealthyGo: true }), false],
-    ['a pod that is ready, AlwaysAllow', {}, budget({ letsUnhealthyGo: true }), true],
+    ['a pod that is not ready, AlwaysAllow', unhealthy, budget({ canEvictUnhealthy: true }), false],
+    ['a pod that is ready, AlwaysAllow', {}, budget({ canEvictUnhealthy: true }), true],
     ['a pod that is not ready, budget met without it', unhealthy, budget(met), false],
     ['a pod that is ready, budget just met', {}, budget(met), true],
     [
@@ -152,9 +152,9 @@ describe('which evictions are refused', () => {
   ] as const)('%s', (_, changes, one, expected) => expect(isBlocked(changes, one)).toBe(expected));
 
   it('are all of a pod with two budgets, whatever they allow', () => {
-    const generous = budget({ name: 'all', disruptionsAllowed: 5, letsUnhealthyGo: true });
+    const generous = budget({ name: 'all', disruptionsAllowed: 5, canEvictUnhealthy: true });
     expect(report([pod()], [budget({ disruptionsAllowed: 5 }), generous]).blocked).toEqual([
-      { node: 'ryzen', pod: 'default/web-1', budget: 'default/web and default/all', isForGood: true },
+      { node: 'ryzen', pod: 'default/web-1', budget: 'default/web and default/all', isIrreversible: true },
     ]);
     expect(isBlocked({ labels: { app: 'db' } }, budget(), generous)).toBe(false);
   });
@@ -180,7 +180,7 @@ describe('which evictions are refused', () => {
     disruptionsAllowed: fc.nat({ max: 2 }),
     currentHealthy: fc.nat({ max: 3 }),
     desiredHealthy: fc.nat({ max: 3 }),
-    letsUnhealthyGo: fc.boolean(),
+    canEvictUnhealthy: fc.boolean(),
   });
 
   it('are never more than the evictions, and none without a budget that is used up or a second one', () => {

@@ -17,7 +17,7 @@ it('names what else a wipe deletes, without the volumes that have a partition of
   }).map(([name, bytes]) => ({ name, bytes }));
   const volume = (name: string, type: string) => ({ name, type }) as VolumeStatus;
   const volumes = [volume('u-apart', 'partition'), volume('u-inside', 'directory')];
-  expect(lostWithEphemeral({ folders, mayLack: false }, volumes)).toEqual([
+  expect(lostWithEphemeral({ folders, mayBeIncomplete: false }, volumes)).toEqual([
     '/var/local (4.0 GB)',
     '/var/lib/longhorn (3.0 GB)',
     '/var/mnt/inside (2.0 MB)',

@@ -124,7 +124,7 @@ describe('an override', () => {
 describe('after the drain', () => {
   const lostOn = (...nodes: readonly string[]): Damage => ({
     ...degraded('photos', nodes.length),
-    lostOn: nodes,
+    lostCopyNodes: nodes,
   });
 
   function counts(damage: Damage, accepted: readonly Damage[] = [], onlyCopies: readonly string[] = []): boolean {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type NodeMilestoneTimes, nodeSteps } from '../../../source/domain/run/node-steps.ts';
 import type { FollowedCommand, ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
-import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { powerPlan, reset } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';
@@ -37,7 +37,7 @@ function recorded(version: string, scenario: string, command: FollowedCommand, u
   const all = `${recording?.stderr ?? ''}${recording?.stdout ?? ''}`;
   const end = until === undefined ? all.length : all.indexOf(until);
   if (!recording || end < 0) throw new Error(`not in ${version}/${scenario}: ${until}`);
-  const following = createUpgradeProgress(command, 0);
+  const following = createUpgradeProgressParser(command, 0);
   following.push('stderr', all.slice(0, end), 1000);
   if (until === undefined) following.end(2000);
   return following.progress();
@@ -56,7 +56,7 @@ function shown(
   const rows = nodeSteps({
     state,
     step: reported && followed(state, reported),
-    sightings: seen && { ...nothingSeen, ...seen },
+    milestones: seen && { ...nothingSeen, ...seen },
   });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
@@ -87,7 +87,7 @@ describe('the rows before anything is told', () => {
   });
 
   it('are none where nothing was started on the node', () => {
-    expect(nodeSteps({ state: record(runPlan()).state(), step: null, sightings: null })).toEqual([]);
+    expect(nodeSteps({ state: record(runPlan()).state(), step: null, milestones: null })).toEqual([]);
   });
 
   it("leave out the uncordon by an old Talos where the cordon is an administrator's", () => {
@@ -111,7 +111,7 @@ describe('what talosctl tells', () => {
   it('of a step before is not shown', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-ok', client);
-    const rows = nodeSteps({ state: run.state(), step: { ticket: -7, told: reported }, sightings: null });
+    const rows = nodeSteps({ state: run.state(), step: { ticket: -7, told: reported }, milestones: null });
     expect(rows.every(({ state }) => state === 'waiting')).toBe(true);
   });
 
@@ -130,7 +130,7 @@ describe('what talosctl tells', () => {
     const verify = nodeSteps({
       state: run.state(),
       step: followed(run.state(), reported),
-      sightings: { ...nothingSeen, ...seen },
+      milestones: { ...nothingSeen, ...seen },
     }).at(-1);
     expect(verify).toMatchObject({ name: 'verify', startedAt: 40, endedAt: 90 });
   });
@@ -155,7 +155,7 @@ describe('what talosctl tells', () => {
     const rows = nodeSteps({
       state: run.state(),
       step: followed(run.state(), reported),
-      sightings: { ...nothingSeen, bootedAt: 40 },
+      milestones: { ...nothingSeen, bootedAt: 40 },
     });
     expect(rows.at(-1)).toMatchObject({ name: 'verify', state: 'failed', words: 'runs v1.13.1 again' });
   });
@@ -204,7 +204,7 @@ describe('our own watch', () => {
     const rows = nodeSteps({
       state: run.state(),
       step: null,
-      sightings: { ...nothingSeen, downAt: 10, bootedAt: 20, runningAt: 30 },
+      milestones: { ...nothingSeen, downAt: 10, bootedAt: 20, runningAt: 30 },
     });
     expect(rows).toContainEqual(expect.objectContaining({ name: 'down', startedAt: 10, endedAt: 20 }));
     expect(rows).toContainEqual(expect.objectContaining({ name: 'boot', startedAt: 20, endedAt: 30 }));
@@ -258,7 +258,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
   'at every line of %s',
   (scenario) => {
     const recording = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'upgrade');
-    const following = createUpgradeProgress(client, 0);
+    const following = createUpgradeProgressParser(client, 0);
     const tolds = (recording?.stderr.split('\n') ?? []).map((line, index) => {
       following.push('stderr', `${line}\n`, index);
       return following.progress();
@@ -289,8 +289,8 @@ it('says of a machine that is away for good what is still missing', () => {
   run.started();
   run.end(exit(0), 'not known');
   run.see({ ...silent, member: 'healthy' });
-  const sightings = { ...nothingSeen, downAt: 1000 };
-  const verify = () => nodeSteps({ state: run.state(), step: null, sightings }).at(-1);
+  const milestones = { ...nothingSeen, downAt: 1000 };
+  const verify = () => nodeSteps({ state: run.state(), step: null, milestones }).at(-1);
   expect(verify()).toMatchObject({
     name: 'verify',
     state: 'waiting',

@@ -3,7 +3,7 @@ import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { nodeSteps } from '../../../source/domain/run/node-steps.ts';
 import { getCommandTraits, type ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
-import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { powerPlan, reboot, reset, shutdown } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';
@@ -27,7 +27,7 @@ function recorded(version: string, action: 'reboot' | 'shutdown' | 'reset', unti
   if (!recording) throw new Error(`no ${action} in ${version}`);
   const { stderr, argv } = recording;
   const end = until === undefined ? stderr.length : stderr.indexOf(until) + until.length;
-  const following = createUpgradeProgress(getCommandTraits(action, argv), 0);
+  const following = createUpgradeProgressParser(getCommandTraits(action, argv), 0);
   following.push('stderr', stderr.slice(0, end), 1000);
   if (until === undefined) following.end(2000);
   return { told: following.progress(), argv };
@@ -36,8 +36,8 @@ function recorded(version: string, action: 'reboot' | 'shutdown' | 'reset', unti
 function shown(run: Recorder, reported: ReportedProgress, isAway: boolean): string {
   const state = run.state();
   const downAt = isAway ? 1500 : null;
-  const sightings = { address, downAt, bootedAt: null, runningAt: null, verifiedAt: null };
-  const rows = nodeSteps({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, sightings });
+  const milestones = { address, downAt, bootedAt: null, runningAt: null, verifiedAt: null };
+  const rows = nodeSteps({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, milestones });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
 

@@ -7,7 +7,7 @@ import {
   isLostInDrain,
 } from '../../../source/domain/run/progress.ts';
 import type { Action, Installed, StepEnd } from '../../../source/domain/run/types.ts';
-import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 import { exit } from './run-lab.ts';
 
@@ -39,7 +39,7 @@ const reboot: FollowedCommand = { action: 'reboot', generation: 'legacy', isDrai
 const unknown: StepEnd = { kind: 'unknown' };
 
 function installedBy(command: FollowedCommand, output: string, end: StepEnd, action: Action = 'upgrade'): Installed {
-  const following = createUpgradeProgress(command, 0);
+  const following = createUpgradeProgressParser(command, 0);
   following.push('stderr', output, 1);
   following.end(2);
   return inferInstalled(following.progress(), action, end);
@@ -123,7 +123,7 @@ it.each([
 ])('talosctl 1.13 has asked for no reboot if it disappeared while it drained: %s', (scenario, isLost) => {
   const one = recorded.find(({ title }) => title === `v1.13.3/${scenario}`);
   if (!one) throw new Error(`no recording of ${scenario}`);
-  const following = createUpgradeProgress(one.command, 0);
+  const following = createUpgradeProgressParser(one.command, 0);
   following.push('stderr', one.recording.stderr, 1);
   following.end(2);
   expect(isLostInDrain(following.progress(), unknown)).toBe(isLost);

@@ -16,7 +16,7 @@ import {
   getRunConfirmationText,
   lateEvictions,
 } from '../../../source/domain/run/words.ts';
-import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { before, exit, nodesOfLab, runNode, runPlan, unchanged, upgraded } from './run-lab.ts';
@@ -209,7 +209,7 @@ describe('ending talosctl', () => {
   /** What the recording tells up to the line with these words. */
   function reported(scenario: string, until: string, version = 'v1.13.3'): ReportedProgress {
     const generation = version === 'v1.13.3' ? 'client-driven' : 'legacy';
-    const following = createUpgradeProgress({ action: 'upgrade', generation, isDrained: true }, 0);
+    const following = createUpgradeProgressParser({ action: 'upgrade', generation, isDrained: true }, 0);
     const recording = readRecordings(version, scenario).find(
       ({ argv, stderr }) => argv[0] === 'upgrade' && stderr.includes(until),
     );
@@ -317,7 +317,7 @@ describe('a blocked drain', () => {
       node: 'm1mac',
       pod: 'default/web-0',
       budget: 'default/a and default/b',
-      isForGood: true,
+      isIrreversible: true,
     };
     expect(describeDrainDelay([eviction], [blocked], 125_000).options[0]).toBe(
       'Waiting does not help: delete all but one of these budgets: Kubernetes never evicts a pod with several.',

@@ -55,7 +55,7 @@ describe('the usage of a folder', () => {
       { name: 'lib2', bytes: 8 },
       { name: '.', bytes: 20 },
     ],
-    mayLack: false,
+    mayBeIncomplete: false,
   };
 
   it('also tells that of the folders in it', () => {

@@ -9,7 +9,7 @@ import {
   olderImages,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
 import { toActionOutcome } from '../../../source/talosctl/action-client.ts';
-import { failureOfEnding } from '../../../source/talosctl/runner.ts';
+import { toTerminationFailure } from '../../../source/talosctl/runner.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { on } from '../../helpers/fault-actions.ts';
 import { simulate } from '../../helpers/simulate.ts';
@@ -151,7 +151,7 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
 it('a talosctl that waits for ever is named as such once its time is up', async () => {
   const lab = { actions: [on('manifests-hang')] };
   expect((await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', lab)).exitCode).toBe('never ends');
-  expect(manifestsFailure(failureOfEnding('timeout', 1_800_000))).toMatch(
+  expect(manifestsFailure(toTerminationFailure('timeout', 1_800_000))).toMatch(
     /lost its connection to Kubernetes.* Run it again/,
   );
 });

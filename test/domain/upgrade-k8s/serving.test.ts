@@ -7,13 +7,13 @@ import {
   steadyAfter,
   steadyWait,
 } from '../../../source/domain/upgrade-k8s/serving.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
 async function recordedPods(): Promise<readonly StaticPod[]> {
   const [recorded = {}] = readRecordings('v1.13.3', 'real-api-server-ready-but-not-serving');
-  const client = createClient({
+  const client = createTalosClient({
     run: async () => answer(recorded),
     follow: () => Promise.reject(new Error('not recorded')),
     stop: async () => {},

@@ -22,7 +22,7 @@ function plane(
   return { name, address: name, pods: [pod], server };
 }
 
-const unread: ControlPlaneNow = {
+const emptyNodeFacts: ControlPlaneNow = {
   name: 'm1mac',
   address: 'm1mac',
   pods: undefined,
@@ -44,7 +44,7 @@ describe('a step of an upgrade', () => {
 
   it('does not start while a static pod is not ready or cannot be read', () => {
     expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
-    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), unread])).toEqual([
+    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), emptyNodeFacts])).toEqual([
       'not ready on intel: kube-apiserver-intel',
       'the static pods of m1mac cannot be read',
     ]);
@@ -81,7 +81,7 @@ describe('the way back to an older patch', () => {
   it('restarts no API server that serves while another is down or unknown', () => {
     for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
       expect(stepBlockers(back(part), all, on('intel'))).toEqual(restarts);
-      expect(stepBlockers(back(part), [plane('intel', 'v1.36.3'), unread], on('intel'))).toEqual(restarts);
+      expect(stepBlockers(back(part), [plane('intel', 'v1.36.3'), emptyNodeFacts], on('intel'))).toEqual(restarts);
     }
     expect(stepBlockers(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
     expect(stepBlockers(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);

@@ -11,12 +11,12 @@ afterAll(closeRunPractices);
  */
 const runs: Readonly<Record<string, readonly Blow[]>> = {
   'talos-tui, from the snapshot to the report': [
-    { at: 'snapshot', kills: ['talos-tui'], says: /taking the snapshot again/ },
-    { at: 'images', kills: ['talos-tui'], says: /taking the snapshot again|the snapshot exists/ },
+    { at: 'snapshot', kills: ['talos-tui'], wording: /taking the snapshot again/ },
+    { at: 'images', kills: ['talos-tui'], wording: /taking the snapshot again|the snapshot exists/ },
     waiting('checking', 'intel'),
     waiting('confirming', 'intel'),
     working('pull', 'intel', 'talos-tui'),
-    { at: 'ended', kills: ['talos-tui'], says: null },
+    { at: 'ended', kills: ['talos-tui'], wording: null },
   ],
   'the window closed, then each of the others': [
     waiting('confirming', 'intel', 'terminal'),

@@ -5,11 +5,11 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Conversion } from '../../../source/domain/convert/conversion.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
-import { olderTalosctl } from '../../../source/folder/convert/other-users.ts';
-import { type ReadOptions, readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
+import { findOldTalosctlPins } from '../../../source/folder/convert/other-users.ts';
+import { readSourceFolder, type SourceFolderOptions } from '../../../source/folder/convert/read-folder.ts';
 import type { ConvertedNode, SourceFolder } from '../../../source/folder/convert/source-folder.ts';
-import { uncommitted, writeChanges } from '../../../source/folder/write.ts';
-import { type RunProgram, runProgram } from '../../../source/talosctl/child.ts';
+import { findUncommittedFiles, writeConvertedFiles } from '../../../source/folder/write.ts';
+import { type ProgramRunner, runLocalProgram } from '../../../source/talosctl/child.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';
@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 /** A talosctl that generates what the real one did, and takes every configuration without a typo. */
-const run: RunProgram = async ({ arguments: words }) => {
+const run: ProgramRunner = async ({ arguments: words }) => {
   if (words[0] === 'validate') {
     const text = readFileSync(words.at(-1) ?? '', 'utf8');
     if (/^typo:/m.test(text)) {
@@ -48,7 +48,7 @@ const nodes: readonly ConvertedNode[] = ['ryzen', 'intel', 'm1mac'].map((hostnam
 
 async function convertedFolder(
   folder: string,
-  options: Partial<ReadOptions> = {},
+  options: Partial<SourceFolderOptions> = {},
   only: readonly string[] | null = null,
 ): Promise<Conversion> {
   const ask = async () => ({ problem: 'not asked' });
@@ -275,7 +275,7 @@ it('names what else in the repository uses a talosctl that is too old', async ()
   copy.put('talos/ryzen.yaml', '');
   copy.put('.mise.toml', '[tools]\nkubectl = "1.13.0"\ntalosctl = "1.14.2"\n');
   copy.put('.github/workflows/check.yaml', 'env:\n  TALOSCTL_VERSION: v1.13.3\n');
-  expect(await olderTalosctl(join(copy.top, 'talos'), '1.14')).toEqual([
+  expect(await findOldTalosctlPins(join(copy.top, 'talos'), '1.14')).toEqual([
     { file: join('..', '.github', 'workflows', 'check.yaml'), line: 2, minor: '1.13' },
   ]);
 });
@@ -293,16 +293,16 @@ describe('writing', () => {
     const { files } = await convertedFolder(top, {}, ['sysctls']);
     const changes = files.flatMap(({ change }) => change ?? []);
     const paths = changes.map(({ path }) => path);
-    expect(await uncommitted(changes, runProgram, signal)).toEqual(paths);
+    expect(await findUncommittedFiles(changes, runLocalProgram, signal)).toEqual(paths);
     git('init', '--quiet');
     git('add', 'intel.yaml', 'm1mac.yaml');
     git('commit', '--quiet', '-m', 'a');
     const open = [join(top, 'ryzen.yaml')];
-    expect(await uncommitted(changes, runProgram, signal)).toEqual(open);
+    expect(await findUncommittedFiles(changes, runLocalProgram, signal)).toEqual(open);
     git('config', 'status.showUntrackedFiles', 'no');
-    expect(await uncommitted(changes, runProgram, signal)).toEqual(open);
+    expect(await findUncommittedFiles(changes, runLocalProgram, signal)).toEqual(open);
     const before = copy.text('ryzen.yaml');
-    expect(await writeChanges(changes, open)).toEqual([join(top, 'ryzen.yaml.before-convert')]);
+    expect(await writeConvertedFiles(changes, open)).toEqual([join(top, 'ryzen.yaml.before-convert')]);
     expect(copy.text('ryzen.yaml.before-convert')).toBe(before);
     expect(copy.text('ryzen.yaml')).toContain('kind: SysctlConfig');
     expect(existsSync(join(top, 'intel.yaml.before-convert'))).toBe(false);
@@ -313,7 +313,7 @@ describe('writing', () => {
     const { files } = await convertedFolder(copy.top, {}, ['sysctls']);
     copy.put('ryzen.yaml', 'other: text');
     const changes = files.flatMap(({ change }) => change ?? []);
-    await expect(writeChanges(changes, [])).rejects.toThrow('ryzen.yaml has changed since it was read');
+    await expect(writeConvertedFiles(changes, [])).rejects.toThrow('ryzen.yaml has changed since it was read');
     expect(copy.text('intel.yaml')).not.toContain('kind: SysctlConfig');
   });
 });

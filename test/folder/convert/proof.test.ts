@@ -4,7 +4,7 @@ import { hasProblems } from '../../../source/domain/convert/conversion.ts';
 import { conversionLines, warningLines } from '../../../source/domain/convert/lines.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
-import type { RunProgram } from '../../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../../source/talosctl/child.ts';
 import { publicKeyOf, recorded } from '../../helpers/configurations.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';
@@ -18,7 +18,7 @@ const wrong = '1 error occurred:\n\t* something is wrong\n\n';
 
 /** @param refusal - what talosctl says against a configuration; null if it accepts it */
 async function convertedWith(refusal: (text: string) => string | null, only: readonly string[] | null = null) {
-  const run: RunProgram = async ({ arguments: words }) => {
+  const run: ProgramRunner = async ({ arguments: words }) => {
     if (words[1] === 'secrets') return answer({ stdout: 'certs: {}' });
     if (words[1] === 'config')
       return answer({ stdout: recorded('v1.13.3', `${words[words.indexOf('--output-types') + 1]}.yaml`) });

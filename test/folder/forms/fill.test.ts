@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openText } from '../../../source/domain/drift/open-values.ts';
-import type { NamedValue } from '../../../source/folder/forms/conditions.ts';
+import type { TemplateValue } from '../../../source/folder/forms/conditions.ts';
 import { fillTemplate, fillVariables } from '../../../source/folder/forms/fill.ts';
 
 const names = new Map([
@@ -41,7 +41,7 @@ it.each(['{% include "other.j2" %}', '{{ if .X }}\na: 1', '{{ end }}'])('nobody 
   expect(fillTemplate(text, names)).toBeNull(),
 );
 
-const known = new Map<string, NamedValue>([
+const known = new Map<string, TemplateValue>([
   ['ZONE', 'north'],
   ['EMPTY', ''],
   ['IS_WORKER', false],

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import { commandOfForm } from '../../../source/folder/forms/read-form.ts';
+import { getGeneratorCommand } from '../../../source/folder/forms/read-form.ts';
 import type { LocalProgram } from '../../../source/talosctl/child.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -323,7 +323,7 @@ it('what has aged gets a note with a next step', async () => {
 
 it('trust --folder finds the program of a folder, if it has one', async () => {
   const { top, remove } = open('talm');
-  expect(await commandOfForm(top)).toEqual(forms.talm.command.split(' '));
+  expect(await getGeneratorCommand(top)).toEqual(forms.talm.command.split(' '));
   remove();
-  expect(await commandOfForm(open('whole-configurations').top)).toBeNull();
+  expect(await getGeneratorCommand(open('whole-configurations').top)).toBeNull();
 });

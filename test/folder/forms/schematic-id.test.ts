@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { schematicId } from '../../../source/folder/forms/schematic-id.ts';
+import { computeSchematicId } from '../../../source/folder/forms/schematic-id.ts';
 
 const extensions = (...names: string[]) => ({ systemExtensions: { officialExtensions: names } });
 
@@ -17,13 +17,13 @@ it.each([
   ],
   ['a field that is not known here', { customization: { meta: [{ key: 10, value: 'x' }] } }, null],
 ])('a schematic with %s has the id of the Image Factory', (_, schematic, id) => {
-  expect(schematicId(schematic)).toBe(id);
+  expect(computeSchematicId(schematic)).toBe(id);
 });
 
 it('the order of its fields does not matter', () => {
   const args = { extraKernelArgs: ['-selinux', 'net.ifnames=0'] };
   const overlay = { name: 'turingrk1', image: 'siderolabs/sbc-rockchip' };
-  expect(schematicId({ customization: { ...args, ...extensions('a/b') }, overlay })).toBe(
-    schematicId({ overlay, customization: { ...extensions('a/b'), ...args } }),
+  expect(computeSchematicId({ customization: { ...args, ...extensions('a/b') }, overlay })).toBe(
+    computeSchematicId({ overlay, customization: { ...extensions('a/b'), ...args } }),
   );
 });

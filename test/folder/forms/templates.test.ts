@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { valueAt } from '../../../source/domain/drift/facts-of.ts';
 import { withLayers } from '../../../source/domain/drift/layers.ts';
-import type { FormNode } from '../../../source/folder/forms/form.ts';
-import { readForm } from '../../../source/folder/forms/registry.ts';
+import type { FolderNodeEntry } from '../../../source/folder/forms/form.ts';
+import { parseToolFolder } from '../../../source/folder/forms/registry.ts';
 
 const base = (condition: string): string => `version: v1alpha1
 machine:
@@ -14,9 +14,9 @@ cluster:
   {% endif %}
 `;
 const typed = (role: string): string => `machine:\n  type: ${role}\n`;
-const read = (files: Readonly<Record<string, string>>) => readForm(new Map(Object.entries(files)));
+const read = (files: Readonly<Record<string, string>>) => parseToolFolder(new Map(Object.entries(files)));
 
-function schedules({ layers }: FormNode): unknown {
+function schedules({ layers }: FolderNodeEntry): unknown {
   const documents = withLayers(
     [],
     layers.map((layer) => layer.documents),

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { configurationFromEdit, createConfigurationEditor } from '../../../source/program/apply/edit-configuration.ts';
 import { forget } from '../../../source/program/apply/edit-session.ts';
 import type { LocalProgram } from '../../../source/talosctl/child.ts';
-import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 
 const address = '192.168.1.101';
@@ -33,7 +33,7 @@ interface Given {
 }
 
 const configurationOf = (text: string, updatedAt: number) => {
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   return { text, updatedAt, documents: 'documents' in read ? read.documents : null };
 };
 
@@ -159,7 +159,7 @@ describe('editing the configuration of a node', () => {
     expect(given).toEqual({
       kind: 'ended',
       sentence: expect.stringMatching(/^canceled: line \d+: /),
-      keptIn: expect.stringMatching(/ryzen\.yaml$/),
+      savedPath: expect.stringMatching(/ryzen\.yaml$/),
     });
     const { open, shown } = typist((text) => otherDisk(text.replace('oops\n', '')));
     expect(await editor().edit(address, 'ryzen', open)).toMatchObject({ kind: 'changed' });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../../source/config/resolve.ts';
-import type { Flags } from '../../../source/config/settings.ts';
+import type { SettingsFlags } from '../../../source/config/settings.ts';
 import { flagsFor, type Origin } from '../../../source/program/contexts/other-contexts.ts';
 import { fixture, put, temporaryPlaces } from '../../config/temporary-places.ts';
 
@@ -11,8 +11,8 @@ describe('another context of the talosconfig', () => {
     const places = await temporaryPlaces();
     await put(join(places.homeDirectory, '.talos/config'), readFileSync(fixture, 'utf8'));
     await put(join(places.homeDirectory, '.config/talos-tui/config.json'), { endpoints: ['10.0.0.9'] });
-    const resolve = (flags: Flags) => resolveSettings({ ...places, flags });
-    const flags: Flags = { nodes: ['10.0.0.1'] };
+    const resolve = (flags: SettingsFlags) => resolveSettings({ ...places, flags });
+    const flags: SettingsFlags = { nodes: ['10.0.0.1'] };
     const first = await resolve(flags);
     expect(first).toMatchObject({ context: 'homelab', nodes: ['10.0.0.1'], endpoints: ['10.0.0.9'] });
 

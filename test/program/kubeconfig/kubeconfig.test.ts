@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listedKubeconfigs } from '../../../source/config/kubectl-context.ts';
+import { listKubeconfigPaths } from '../../../source/config/kubectl-context.ts';
 import { userKubeconfig } from '../../../source/program/kubeconfig/kubeconfig.ts';
 import { put, temporaryPlaces } from '../../config/temporary-places.ts';
 
@@ -10,7 +10,7 @@ it('writes to the first file of KUBECONFIG that exists, else to the last, as kub
   expect(userKubeconfig(places)).toBe(join(homeDirectory, '.kube/config'));
   environment.KUBECONFIG = 'a::b:c:a';
   const [a, b, c] = ['a', 'b', 'c'].map((name) => join(workingDirectory, name));
-  expect(listedKubeconfigs(places)).toEqual([a, b, c]);
+  expect(listKubeconfigPaths(places)).toEqual([a, b, c]);
   expect(userKubeconfig(places)).toBe(c);
   await put(b ?? '', '');
   expect(userKubeconfig(places)).toBe(b);

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseContextNames } from '../../../source/config/talosconfig.ts';
-import { readKubernetes } from '../../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/read-kubernetes.ts';
 import { openWorld } from '../../../source/program/practice/practice.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
 
@@ -13,7 +13,7 @@ describe('a practice cluster', () => {
     const { practice, openApi } = of(first);
     await Promise.all([openApi(), openApi()]);
     const kubeconfig = readFileSync(join(practice.directory, 'kubeconfig'), 'utf8');
-    const read = () => readKubernetes(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
+    const read = () => readKubernetesReport(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
     const { nodes } = await read();
     expect(nodes.map(({ name, cordoned }) => [name, cordoned])).toEqual([
       ['ryzen', false],

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openRestoreReader } from '../../../source/program/recovery/restore-reader.ts';
 import type { OpenedSnapshot } from '../../../source/program/recovery/snapshots.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Call } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { RunnerCall } from '../../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, startLab } from '../../helpers/feed-lab.ts';
 import { openSandbox, removeSandboxes } from '../../helpers/sandbox.ts';
 
@@ -19,12 +19,12 @@ afterEach(() => {
 /** Returns what the restore reads of a control plane without quorum whose responses take `delayMs`. */
 async function readWithDelay(delayMs: number) {
   lab = startLab({ faults: [{ name: 'quorum-lost', node: null }] });
-  async function run(call: Call) {
+  async function run(call: RunnerCall) {
     await new Promise((resolve) => setTimeout(resolve, Math.min(delayMs, call.timeoutMs)));
     return lab.runner.run({ ...call, timeoutMs: Math.max(0, call.timeoutMs - delayMs) });
   }
   const reader = openRestoreReader(
-    { ...lab, client: createClient({ ...lab.runner, run }) },
+    { ...lab, client: createTalosClient({ ...lab.runner, run }) },
     { stateFolder: openSandbox().temporary, settings: { context: 'homelab' } as ClusterSetup['settings'] },
     { file: 'etcd.db', revision: 1, encrypted: null } as OpenedSnapshot,
     new AbortController().signal,

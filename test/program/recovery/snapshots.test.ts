@@ -17,8 +17,8 @@ import { createChannel } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Runner } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 
@@ -36,13 +36,13 @@ it('a file that is no snapshot is called so, not an incomplete one', async () =>
 
 it('a disk that takes no snapshot is no trouble of the cluster', async () => {
   const stderr = 'error creating temporary file: open etcd.db.part: read-only file system\n';
-  const runner: Runner = {
+  const runner: TalosctlRunner = {
     run: () => Promise.resolve(answer({ exitCode: 1, stderr })),
     follow: () => Promise.reject(new Error('not asked for')),
     stop: () => Promise.resolve(),
   };
   const onFailure = vi.fn();
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const feed = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
   const store = createClusterStore(clusterOf([]));
   const engine = { store, feed, client, beforeStop: () => {} } as unknown as Engine;

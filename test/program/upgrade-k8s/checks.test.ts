@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Difference } from '../../../source/domain/drift/difference.ts';
-import { withoutDocuments } from '../../../source/folder/whole.ts';
+import { createEmptyEntry } from '../../../source/folder/whole.ts';
 import { inFolder } from '../../../source/program/upgrade-k8s/checks.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
@@ -9,11 +9,11 @@ const old = documentsOf('machine: { kubelet: { extraArgs: { container-hints: /et
 it('a removed flag in the folder is named once, with its files: the next apply would bring it back', () => {
   const entries = [
     {
-      ...withoutDocuments({ file: 'intel.yaml' }),
+      ...createEmptyEntry({ file: 'intel.yaml' }),
       documents: old,
       locate: ({ path }: Difference) => ({ file: 'intel.yaml', line: path.length }),
     },
-    withoutDocuments({ file: 'patches/all.yaml', layers: [old, old] }),
+    createEmptyEntry({ file: 'patches/all.yaml', layers: [old, old] }),
   ];
   const folder = { kind: 'read', path: '/talos', entries, mistakes: [], given: [] } as const;
   expect(inFolder(folder, ['1.36', '1.37'])).toMatchObject([

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { guardFolder, guardGroup } from '../../../source/talosctl/guard.ts';
+import { killGroupOnExit, removeFolderOnExit } from '../../../source/talosctl/guard.ts';
 import { findProgram, type RealProgram } from './programs.ts';
 
 export function pathOf(program: RealProgram): string {
@@ -17,7 +17,7 @@ export function pathOf(program: RealProgram): string {
 /** A private directory that is deleted when this process ends, even if it is killed. */
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'talos-tui-real-'));
-  guardFolder(directory);
+  removeFolderOnExit(directory);
   return directory;
 }
 
@@ -54,7 +54,7 @@ const longestWaitMs = 120_000;
 export function startServer(program: RealProgram, flags: readonly string[]): RealServer {
   // No environment: neither the machine's proxy nor its ETCD_ variables may reach the server.
   const child = spawn(pathOf(program), flags, { env: {}, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
-  const release = guardGroup(child.pid);
+  const release = killGroupOnExit(child.pid);
   let log = '';
   let hasEnded = false;
   const keep = (text: string): void => {

@@ -7,9 +7,9 @@ import type { AuditEntry } from '../../../source/state/audit.ts';
 import { planInput } from '../../../source/state/preflight/plan-input.ts';
 import { createSurvey } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../../source/state/preflight/survey-store.ts';
-import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Call, CallResult } from '../../../source/talosctl/runner.ts';
+import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { callText } from '../../helpers/fake-runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -39,7 +39,7 @@ export interface ActionsLab extends FeedLab {
   readonly readKubernetes: ReturnType<typeof vi.fn<ActionOptions['readKubernetes']>>;
   readonly evictPods: ReturnType<typeof vi.fn<ActionOptions['evictPods']>>;
   /** Takes the place of single answers; `answer` has the simulated talosctl give its own. */
-  intercept: (call: Call, answer: () => Promise<CallResult>) => Promise<CallResult>;
+  intercept: (call: RunnerCall, answer: () => Promise<CallResult>) => Promise<CallResult>;
   /** Keeps the audit log from being written. */
   noteProblem: Error | null;
   getBusyReason: (address: string) => string | null;
@@ -50,7 +50,7 @@ export interface ActionsLab extends FeedLab {
   request(): ActionState;
 }
 
-const isChange = ({ command }: Call): boolean =>
+const isChange = ({ command }: RunnerCall): boolean =>
   (command[0] === 'service' && command.length > 1) ||
   (command[0] === 'etcd' && !['status', 'members'].includes(command[1] ?? ''));
 
@@ -62,8 +62,8 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     if (lab.noteProblem) throw lab.noteProblem;
     lab.notes.push([entry.node, entry.what.join(' '), entry.outcome]);
   };
-  const client = createClient(
-    auditedRunner(
+  const client = createTalosClient(
+    createAuditedRunner(
       {
         ...feedLab.runner,
         run(call) {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createCheck } from '../../../source/state/apply/make-change.ts';
 import { remedyFor } from '../../../source/state/apply/new-configurations.ts';
-import type { RunProgram } from '../../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../../source/talosctl/child.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
@@ -11,7 +11,7 @@ const unknownKind = (kind: string): string =>
 /** @param says - what talosctl says of each configuration */
 function open(says: Readonly<Record<string, string>>, version: string | null = 'v1.13.3') {
   const calls: string[] = [];
-  const run: RunProgram = async ({ arguments: words }) => {
+  const run: ProgramRunner = async ({ arguments: words }) => {
     const { readFile } = await import('node:fs/promises');
     const text = await readFile(words.at(-1) ?? '', 'utf8');
     calls.push(text);

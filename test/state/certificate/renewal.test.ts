@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { withNewCertificate } from '../../../source/config/edit-talosconfig.ts';
-import { createFile, replaceFile } from '../../../source/config/private-file.ts';
+import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
 import { createRenewal, type RenewalOptions } from '../../../source/state/certificate/renewal.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import type { Reading, Via } from '../../../source/talosctl/reading.ts';
+import type { Reading, RequestOptions } from '../../../source/talosctl/reading.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
@@ -33,7 +33,7 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
       readFromNodes: (nodes, read, { signal, timeoutMs = 1 }) => read(nodes, { endpoint: 'e', signal, timeoutMs }),
     },
     client: {
-      async createTalosconfig(node: string, roles: readonly string[], file: string, _: Via) {
+      async createTalosconfig(node: string, roles: readonly string[], file: string, _: RequestOptions) {
         asked.push(`${node} ${roles.join()}`);
         writeFileSync(file, made, { flag: 'wx' });
         return done;
@@ -41,9 +41,9 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
     },
     talosconfig,
     replaceIn: async (text, text2) => withNewCertificate(text, 'work', text2),
-    writers: { createFile, replaceFile },
+    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
     describeFileError: () => ({ why: 'the disk is full', next: 'Free some space.' }),
-    backupEnding: () => '.bak-1',
+    backupSuffix: () => '.bak-1',
     ...options,
   });
   const end = async () => {

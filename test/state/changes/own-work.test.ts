@@ -24,21 +24,21 @@ function openLab(task: RunTask = { kind: 'upgrade' }) {
 describe('what the user does to a node', () => {
   it('has its changes wait until a minute after it', () => {
     const { own, clock, started, show } = openLab();
-    expect(own.whatToDo(m1mac)).toBeNull();
+    expect(own.decideReport(m1mac)).toBeNull();
     show(started);
     clock.now = 600_000;
-    expect([m1mac, 'etcd', intel].map(own.whatToDo)).toEqual(['wait', 'wait', null]);
+    expect([m1mac, 'etcd', intel].map(own.decideReport)).toEqual(['wait', 'wait', null]);
     show({ ...started, at: 1 });
     clock.now += 59_000;
-    expect(own.whatToDo(m1mac)).toBe('wait');
+    expect(own.decideReport(m1mac)).toBe('wait');
     clock.now += 1000;
-    expect([m1mac, 'etcd'].map(own.whatToDo)).toEqual([null, null]);
+    expect([m1mac, 'etcd'].map(own.decideReport)).toEqual([null, null]);
   });
 
   it('drops them if the node stays down', () => {
     const { own, started, show } = openLab({ kind: 'shutdown', force: false, overrides: [] });
     show(started);
-    expect([m1mac, 'etcd', intel].map(own.whatToDo)).toEqual(['drop', 'drop', null]);
+    expect([m1mac, 'etcd', intel].map(own.decideReport)).toEqual(['drop', 'drop', null]);
   });
 
   it('is a restarted service, too', () => {
@@ -51,6 +51,6 @@ describe('what the user does to a node', () => {
     const actions = createStore<ActionState | null>()(() => null);
     const own = followOwnWork({ run: fakeRun().store, actions, now: () => 0 });
     actions.setState(state, true);
-    expect(own.whatToDo(intel)).toBe('wait');
+    expect(own.decideReport(intel)).toBe('wait');
   });
 });

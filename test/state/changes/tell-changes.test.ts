@@ -22,7 +22,7 @@ function openLab(options: Partial<ChangesOptions> = {}) {
     gatherMs: 2000,
     pauseMs: 60_000,
     shouldReportNew: true,
-    whatToDo: () => 'tell',
+    decideReport: () => 'tell',
     notify: (changes) => reported.push(changes),
     ...options,
   });
@@ -74,7 +74,7 @@ describe('changes of the cluster', () => {
 
   it('can wait, or be dropped', () => {
     let wanted: 'wait' | 'tell' | 'drop' = 'wait';
-    const { show, told: reported } = openLab({ whatToDo: () => wanted, pauseMs: 0 });
+    const { show, told: reported } = openLab({ decideReport: () => wanted, pauseMs: 0 });
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(100_000);
     expect(reported()).toEqual([]);

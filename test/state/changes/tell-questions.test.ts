@@ -14,7 +14,7 @@ function openLab() {
   reportUnansweredQuestions({
     run: store,
     awayMs: () => Date.now() - typedAt,
-    patienceMs: 10_000,
+    timeoutMs: 10_000,
     notify: (words) => reported.push(words),
   });
   const { state } = begin(homelabPlan);

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ContextCheck } from '../../../source/domain/contexts/types.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { checkContext } from '../../../source/state/contexts/context-list.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';
 
 beforeEach(() => {
@@ -17,7 +17,7 @@ const nodes = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 async function check(...faults: readonly Fault[]): Promise<{ check: ContextCheck; calls: number }> {
   const runner = simulatedRunner();
   for (const fault of faults) runner.fault(fault);
-  const client = createClient(runner);
+  const client = createTalosClient(runner);
   const checked = checkContext(client, { endpoints: nodes, nodes }, new AbortController().signal);
   await vi.advanceTimersByTimeAsync(60_000);
   return { check: await checked, calls: runner.calls.length };

@@ -190,7 +190,7 @@ describe('a deployment', () => {
   });
 
   it('does not start while the configuration of one machine is not valid', async () => {
-    const file = { file: 'cluster.yaml', text: 'a', before: null, isThere: true };
+    const file = { file: 'cluster.yaml', text: 'a', before: null, isPresent: true };
     const { tools, events } = openLab({
       planFiles: async () => [file],
       withConfiguration: async ({ hostname }) => {

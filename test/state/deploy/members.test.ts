@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { createMembers } from '../../../source/state/deploy/members.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { replayRunner } from '../../helpers/fake-runner.ts';
 
 const address = '192.168.1.50';
@@ -24,7 +24,7 @@ it.each([
 });
 
 it('notices that etcd on a real machine has stopped waiting for the bootstrap', async () => {
-  const members = createMembers(createClient(replayRunner('v1.13.3/real-vm-bootstrap-late')));
+  const members = createMembers(createTalosClient(replayRunner('v1.13.3/real-vm-bootstrap-late')));
   expect(await members.look('10.77.0.11', AbortSignal.timeout(5000))).toMatchObject({
     stage: 'booting',
     etcd: 'timed out',

@@ -21,7 +21,7 @@ it('the folder is compared again when a node runs another version', async () => 
       watch: () => () => {},
     },
   });
-  reader.keepUp();
+  reader.keepUpdated();
   await expect.poll(() => readings).toBe(1);
   const [first, ...others] = homelabNodes;
   const upgraded = homelabNode('ryzen', {

@@ -3,7 +3,7 @@ import type { Readyz } from '../../../source/domain/upgrade-k8s/serving.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
 import { whenSettled } from '../../../source/state/settled.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
 const minute = 60_000;
@@ -33,7 +33,7 @@ async function watched(options: Watched = {}) {
   } = options;
   const lab = startLab();
   lab.store.setState({ roles });
-  const client = createClient(lab.runner);
+  const client = createTalosClient(lab.runner);
   const readPart = vi.fn(client.readPart);
   const server = { readyz };
   const probeApiServers = vi.fn(async (addresses: readonly string[]) => addresses.map(() => server.readyz));
@@ -44,13 +44,13 @@ async function watched(options: Watched = {}) {
     probeApiServers,
     fixedNodes,
   });
-  watch.keepUp(isShown);
+  watch.keepUpdated(isShown);
   const health = () => selectClusterVerdict(lab.state()).health;
   const seen = [health()];
   lab.store.subscribe(() => seen.at(-1) !== health() && seen.push(health()));
   if (!fixedNodes && list !== 'hangs') {
     void whenSettled(lab.store, minute).then(() =>
-      setTimeout(() => lab.feed.noteKubernetes(list === 'listed' ? { value: [] } : refused), 500),
+      setTimeout(() => lab.feed.saveKubernetesNodes(list === 'listed' ? { value: [] } : refused), 500),
     );
   }
   await vi.advanceTimersByTimeAsync(10_000);
@@ -69,7 +69,7 @@ describe('the API servers', () => {
   it('that this computer cannot reach are no fault of the cluster', async () => {
     const { lab, server, probeApiServers, health } = await watched();
     server.readyz = { kind: 'silent', problem: 'refused' };
-    lab.feed.noteKubernetes(refused);
+    lab.feed.saveKubernetesNodes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
     expect(health()).toBe('healthy');
@@ -97,7 +97,7 @@ describe('the API servers', () => {
   it('that say they are not ready make the cluster unhealthy, until they serve', async () => {
     const { lab, server, health } = await watched();
     server.readyz = failing;
-    lab.feed.noteKubernetes(refused);
+    lab.feed.saveKubernetesNodes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(health()).toBe('unhealthy');
     server.readyz = { kind: 'serving' };

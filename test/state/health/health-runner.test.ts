@@ -3,13 +3,13 @@ import type { Stream } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createHealthRunner } from '../../../source/state/health/health-runner.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import type { StreamEnd } from '../../../source/talosctl/runner.ts';
+import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, readAt } from '../../helpers/nodes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { states } from '../../helpers/states.ts';
 
-const end = (parts: Partial<StreamEnd>): StreamEnd => ({
+const end = (parts: Partial<StreamResult>): StreamResult => ({
   stderr: '',
   exitCode: 0,
   durationMs: 1,
@@ -23,7 +23,7 @@ interface Child {
   readonly nodes: readonly string[];
   readonly stream: Stream;
   print(text: string): void;
-  end(parts: Partial<StreamEnd>): Promise<void>;
+  end(parts: Partial<StreamResult>): Promise<void>;
 }
 
 function openRunner(state: ClusterState = clusterOf(homelabNodes)) {
@@ -34,7 +34,7 @@ function openRunner(state: ClusterState = clusterOf(homelabNodes)) {
     cluster,
     now: () => (now += 1000),
     follow: (nodes, stream) => {
-      const { promise, resolve } = Promise.withResolvers<StreamEnd>();
+      const { promise, resolve } = Promise.withResolvers<StreamResult>();
       stream.signal.addEventListener('abort', () => resolve(cancelled));
       let printed = '';
       children.push({

@@ -13,9 +13,9 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createFile, replaceFile } from '../../../source/config/private-file.ts';
+import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
 import { newNode } from '../../../source/domain/node.ts';
-import { openOffer } from '../../../source/kubernetes/kubeconfig-merge.ts';
+import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
 import {
   createKubeconfigFiles,
   type KubeconfigOptions,
@@ -46,8 +46,8 @@ function filesWith(changes: Partial<KubeconfigOptions> = {}) {
   return createKubeconfigFiles({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     survey: { programVersion: async () => 'v1.13.3', readKubeconfig: async () => ({ value: text }) },
-    openOffer,
-    writers: { createFile, replaceFile },
+    openOffer: parseClusterKubeconfig,
+    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
     listed: [],
     describeFileError,
     now: () => now,
@@ -85,7 +85,7 @@ describe('what is written', () => {
   it('is a new file for its user alone, in a folder that is made', async () => {
     const { result } = await write('kube/config');
     expect(result).toMatchObject({ path: at('kube/config'), backup: null });
-    expect(openOffer(read('kube/config')).offered.context).toBe('admin@homelab');
+    expect(parseClusterKubeconfig(read('kube/config')).offered.context).toBe('admin@homelab');
     expect([modeOf('kube'), modeOf('kube/config')]).toEqual([0o700, 0o600]);
     expect(readdirSync(at('kube'))).toEqual(['config']);
   });
@@ -123,7 +123,7 @@ describe('what is written', () => {
       problem: expect.stringContaining('the file already exists'),
     });
     const { result } = await write('config', { way: 'own', overwrites: true });
-    expect(openOffer(read('config')).offered.context).toBe('admin@homelab');
+    expect(parseClusterKubeconfig(read('config')).offered.context).toBe('admin@homelab');
     expect(result).toMatchObject({ backup: expect.stringContaining('.bak-') });
   });
 
@@ -208,12 +208,12 @@ describe('what is left alone', () => {
 
   it('when the disk is full: it is as it was, and nothing else is left', async () => {
     writeFileSync(at('config'), other);
-    const full: typeof replaceFile = (file, fill) =>
-      replaceFile(file, async (handle) => {
+    const full: typeof replaceFileAtomically = (file, fill) =>
+      replaceFileAtomically(file, async (handle) => {
         await fill(handle);
         throw Object.assign(new Error('write'), { code: 'ENOSPC' });
       });
-    const { result } = await write('config', {}, { writers: { createFile, replaceFile: full } });
+    const { result } = await write('config', {}, { writers: { createFile: createFileAtomically, replaceFile: full } });
     expect(result).toMatchObject({ problem: expect.stringContaining('the disk is full') });
     expect(read('config')).toBe(other);
     expect(readdirSync(folder)).toEqual(['config']);
@@ -315,7 +315,7 @@ describe('what the cluster says', () => {
 
 it('is printed with another context where that is wanted', async () => {
   const { files } = await write('config');
-  expect(openOffer(files.print('lab') ?? '').offered.context).toBe('lab');
+  expect(parseClusterKubeconfig(files.print('lab') ?? '').offered.context).toBe('lab');
 });
 
 it('keeps no secret in what the screen sees', async () => {

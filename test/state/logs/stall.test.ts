@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { Channel } from '../../../source/state/channel.ts';
 import type { LogTailOptions } from '../../../source/state/logs/log-tail.ts';
-import type { StreamEnd } from '../../../source/talosctl/runner.ts';
+import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { ended, openTail, shownOf } from '../../helpers/log-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
@@ -31,7 +31,7 @@ function openLog(beginMs = 100, changes: Partial<LogTailOptions> = {}) {
   const follow: Channel['follow'] = (_, { command, signal, onBytes }) => {
     const text = command.join(' ');
     asked.push(text);
-    const { promise, resolve } = Promise.withResolvers<StreamEnd>();
+    const { promise, resolve } = Promise.withResolvers<StreamResult>();
     const tail = Number(/--tail (\d+)/.exec(text)?.[1]);
     let stalled = false;
     const print = (line: string): void => {

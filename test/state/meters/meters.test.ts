@@ -7,7 +7,7 @@ import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
 import { selectMeters } from '../../../source/state/meters/select-meters.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { addresses, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
 const now = Date.parse('2026-11-23T05:00:20Z');
@@ -27,7 +27,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
   const saved: Meters[] = [];
   const storage = { load: async () => null, save: async (meters: Meters) => void saved.push(meters) };
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
-  const parts = { store: lab.store, client: createClient(lab.runner), channel: lab.feed };
+  const parts = { store: lab.store, client: createTalosClient(lab.runner), channel: lab.feed };
   const reader = new GaugeReader({ ...parts, isWatched });
   const attention = startAttention(() => sampler.wake());
   const sampler = startLoadSampler({ ...parts, isWatched: attention.isWatched });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { HealthReport } from '../../../source/domain/health/types.ts';
 import { healthCommand, runHealth } from '../../../source/state/preflight/health-run.ts';
-import type { StreamEnd } from '../../../source/talosctl/runner.ts';
+import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { makeNode, ok } from '../../helpers/nodes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -9,7 +9,7 @@ import { readRecordings } from '../../helpers/recordings.ts';
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
-const ended = (parts: Partial<StreamEnd> = {}): StreamEnd => ({
+const ended = (parts: Partial<StreamResult> = {}): StreamResult => ({
   stderr: '',
   exitCode: 0,
   durationMs: 1,
@@ -19,7 +19,7 @@ const ended = (parts: Partial<StreamEnd> = {}): StreamEnd => ({
 const cancelled = ended({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } });
 
 /** Prints this and ends so; null: goes on until it is not wanted any more. */
-async function run(stderr: string, end: Partial<StreamEnd> | null) {
+async function run(stderr: string, end: Partial<StreamResult> | null) {
   const reports: HealthReport[] = [];
   const result = await runHealth({
     node: 'n',

@@ -49,7 +49,7 @@ function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): 
     },
     fixedNodes: false,
   });
-  kubernetesNodes.keepUp();
+  kubernetesNodes.keepUpdated();
 }
 
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);

@@ -81,7 +81,7 @@ it.each([
 });
 
 it.each([
-  ['a member is lost meanwhile', () => (lab.handlers.checkQuorum = async () => ({ blocker: 'no', isHeard: true }))],
+  ['a member is lost meanwhile', () => (lab.handlers.checkQuorum = async () => ({ blocker: 'no', hasResponse: true }))],
   ['talosctl cannot be started', () => (lab.world.refuse = () => 'no')],
 ])('uncordons the node if %s', async (_, fault) => {
   const runner = await draining();

@@ -69,10 +69,10 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
       return { blocked: [], found, checks: [] };
     },
     configurationFor: () => null,
-    changedPlaces: () => [],
+    changedPaths: () => [],
     async checkQuorum(_state, { address }) {
       calls.push(`askMembers ${address}`);
-      return { blocker: null, isHeard: true };
+      return { blocker: null, hasResponse: true };
     },
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,

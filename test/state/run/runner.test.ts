@@ -36,7 +36,7 @@ const looks = () => lab.handlers.calls.filter((call) => call.startsWith('observe
 
 describe('the quorum of etcd', () => {
   const blocker = 'etcd would have no quorum without m1mac';
-  const lost = { blocker, isHeard: true };
+  const lost = { blocker, hasResponse: true };
 
   it('is asked for between the word and the start: without it nothing is started', async () => {
     lab.handlers.checkQuorum = async () => lost;
@@ -44,7 +44,7 @@ describe('the quorum of etcd', () => {
     await pass(second);
     expect(lab.world.started).toEqual([]);
     expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [blocker] });
-    lab.handlers.checkQuorum = async () => ({ blocker: null, isHeard: true });
+    lab.handlers.checkQuorum = async () => ({ blocker: null, hasResponse: true });
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
     runner.confirm(ticket, 'm1mac');
@@ -55,7 +55,7 @@ describe('the quorum of etcd', () => {
   it.each(['abort', 'end talosctl'] as const)('is no longer waited for after %s', async (choice) => {
     lab.handlers.checkQuorum = (_state, _node, signal) =>
       new Promise((resolve) => {
-        const answer = () => resolve({ blocker: null, isHeard: true });
+        const answer = () => resolve({ blocker: null, hasResponse: true });
         signal.addEventListener('abort', answer);
         setTimeout(answer, 5 * second);
       });
@@ -110,7 +110,7 @@ describe('the quorum of etcd', () => {
   });
 
   it('is not judged while nobody answers: that may be the network here', async () => {
-    await lostMeanwhile(installed, { blocker, isHeard: false });
+    await lostMeanwhile(installed, { blocker, hasResponse: false });
     expect(lab.world.ended).toEqual([]);
   });
 });
@@ -292,10 +292,10 @@ describe('a run', () => {
     await pass(5 * second);
     lab.world.nodes.set('10.0.0.3', { ...upgraded, stage: 'booting' });
     await pass(5 * second);
-    const { sightings } = runOf(runner);
-    expect(sightings).toMatchObject({ address: '10.0.0.3', runningAt: null, verifiedAt: null });
-    expect(sightings?.downAt).toBeGreaterThan(beginning);
-    expect(sightings?.bootedAt).toBeGreaterThan(sightings?.downAt ?? Number.POSITIVE_INFINITY);
+    const { milestones } = runOf(runner);
+    expect(milestones).toMatchObject({ address: '10.0.0.3', runningAt: null, verifiedAt: null });
+    expect(milestones?.downAt).toBeGreaterThan(beginning);
+    expect(milestones?.bootedAt).toBeGreaterThan(milestones?.downAt ?? Number.POSITIVE_INFINITY);
   });
 
   it('tells what is being done until it is done', async () => {

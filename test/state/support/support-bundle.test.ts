@@ -6,8 +6,8 @@ import { createZipArchive } from '../../../source/simulator/checksums.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { collectBundle, createSupportFiles, encryptsBundles } from '../../../source/state/support/support-bundle.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import type { Call, CallResult } from '../../../source/talosctl/runner.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 
 const intel = '192.168.1.102';
@@ -30,9 +30,9 @@ Support bundle is written to x
 const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 /** A talosctl that does this at its one call, or at each, through endpoints in turn. */
-function talosctl(run: (call: Call) => CallResult | Promise<CallResult>, endpoints: readonly string[] = ['e']) {
-  const calls: Call[] = [];
-  const client = createClient({
+function talosctl(run: (call: RunnerCall) => CallResult | Promise<CallResult>, endpoints: readonly string[] = ['e']) {
+  const calls: RunnerCall[] = [];
+  const client = createTalosClient({
     async run(call) {
       calls.push(call);
       return run(call);
@@ -45,7 +45,7 @@ function talosctl(run: (call: Call) => CallResult | Promise<CallResult>, endpoin
   return { calls, options: { client, channel } };
 }
 
-const fileOf = ({ command }: Call): string => command[2] ?? '';
+const fileOf = ({ command }: RunnerCall): string => command[2] ?? '';
 const at = (name: string): string => path.join(folder, name);
 
 function job(changes: Partial<Parameters<typeof collectBundle>[1]> = {}) {

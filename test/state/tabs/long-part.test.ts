@@ -38,7 +38,7 @@ it('what takes long has its own time limit, and is not read again when one comes
   });
   const parts = (['usage', 'list'] as const).map((part) => ({ part, words: ['/var'] }));
   const look = async (): Promise<void> => {
-    reader.want({ address: ryzen, parts, everyMs: null, forgets: false });
+    reader.want({ address: ryzen, parts, everyMs: null, shouldDiscard: false });
     await new Promise((resolve) => setImmediate(resolve));
     await new Promise((resolve) => setImmediate(resolve));
   };

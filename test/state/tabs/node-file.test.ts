@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createNodeFileReader } from '../../../source/state/tabs/node-file.ts';
 import { maxNodeFileBytes } from '../../../source/state/take-file.ts';
-import type { StreamEnd } from '../../../source/talosctl/runner.ts';
+import type { StreamResult } from '../../../source/talosctl/runner.ts';
 
-const ended: StreamEnd = { stderr: '', exitCode: 0, durationMs: 1, failure: null };
+const ended: StreamResult = { stderr: '', exitCode: 0, durationMs: 1, failure: null };
 
 /** A reader whose talosctl prints these pieces, until it is not wanted any more, and ends so. */
-function reader(pieces: readonly (string | Buffer)[], end: Partial<StreamEnd> = {}) {
+function reader(pieces: readonly (string | Buffer)[], end: Partial<StreamResult> = {}) {
   const asked: string[] = [];
   let printed = 0;
   const files = createNodeFileReader(async ([node], { command, signal, onBytes }) => {
@@ -72,7 +72,7 @@ describe('a file of a node', () => {
 });
 
 it('is given up when another is asked for', async () => {
-  const first = Promise.withResolvers<StreamEnd>();
+  const first = Promise.withResolvers<StreamResult>();
   const signals: AbortSignal[] = [];
   const files = createNodeFileReader((_, { signal, onBytes }) => {
     signals.push(signal);

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { readTabs } from '../../../source/state/tabs/read-tabs.ts';
-import type { WantedPart } from '../../../source/talosctl/tabs/parts.ts';
+import type { PartRequest } from '../../../source/talosctl/tabs/parts.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
 /** Which nodes are named by each call. */
 async function callsFor(
-  part: WantedPart,
+  part: PartRequest,
   nodes: readonly NodeRecord[] = homelabNodes,
   inTime = 1000,
 ): Promise<readonly (readonly string[])[]> {
@@ -44,7 +44,7 @@ it('asks all nodes at once for a table, and each on its own for a text', async (
 
 it('reads many nodes with few calls, because each costs a process', async () => {
   const fleet = Array.from({ length: 303 }, (_, at) => makeNode(`10.0.${at >> 8}.${at & 255}`));
-  const sizes = async (part: WantedPart) => (await callsFor(part, fleet)).map(({ length }) => length);
+  const sizes = async (part: PartRequest) => (await callsFor(part, fleet)).map(({ length }) => length);
   expect(await sizes({ part: 'volumes', words: [] })).toEqual([101, 101, 101]);
   expect(await sizes({ part: 'mounts', words: [] })).toEqual([303]);
 });

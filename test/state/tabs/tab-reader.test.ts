@@ -5,8 +5,8 @@ import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type WantedTab } from '../../../source/state/tabs/tab-reader.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import type { NodeFailure, Reading } from '../../../source/talosctl/reading.ts';
-import type { StreamEnd } from '../../../source/talosctl/runner.ts';
-import type { WantedPart } from '../../../source/talosctl/tabs/parts.ts';
+import type { StreamResult } from '../../../source/talosctl/runner.ts';
+import type { PartRequest } from '../../../source/talosctl/tabs/parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
@@ -39,10 +39,10 @@ const silent: NodeFailure = {
 };
 
 /** A reader of which each call is answered as the test says. */
-function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
+function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) {
   const calls: string[] = [];
   const follows: string[] = [];
-  const streams: { readonly notify: (text: string) => void; readonly end: (end: StreamEnd) => void }[] = [];
+  const streams: { readonly notify: (text: string) => void; readonly end: (end: StreamResult) => void }[] = [];
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     client: {
@@ -74,7 +74,7 @@ const processes = (address: string = ryzen, everyMs: number | null = 5000): Want
   address,
   parts: [{ part: 'processes', words: [] }],
   everyMs,
-  forgets: false,
+  shouldDiscard: false,
 });
 
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
@@ -171,7 +171,7 @@ describe('what a tab shows', () => {
   });
 
   it('is not read while what it told holds, but by hand, and where it could not be read', async () => {
-    const parts: readonly WantedPart[] = [
+    const parts: readonly PartRequest[] = [
       { part: 'processes', words: [] },
       { part: 'timeStatus', words: [] },
     ];
@@ -199,7 +199,7 @@ describe('what a tab shows', () => {
 
   it('is forgotten with its tab, where it holds secrets', async () => {
     const { reader, value } = lab(() => ({ value: ['secret'] }));
-    reader.want({ ...processes(), forgets: true });
+    reader.want({ ...processes(), shouldDiscard: true });
     await pass(0);
     expect(value()).toEqual(['secret']);
     reader.want(null);
@@ -211,7 +211,7 @@ describe('what a tab shows', () => {
     for (let at = 0; at < 1000; at += 100) {
       const parts = Array.from(
         { length: 100 },
-        (_, index): WantedPart => ({
+        (_, index): PartRequest => ({
           part: 'processes',
           words: [String(at + index)],
         }),

@@ -84,7 +84,7 @@ function open(nodes: readonly NodeRecord[], more: Partial<RecorderOptions> = {},
 
 function live(...given: Parameters<typeof open>) {
   const program = open(...given);
-  program.keepUp();
+  program.keepUpdated();
   return program;
 }
 
@@ -165,15 +165,15 @@ describe('log files', () => {
     await first.read(signal);
     expect((await second.read(signal)).lastLookedAt).toBeNull();
     const third = open(withIntel(rebootedAt(readAt - minute), nodes));
-    await Promise.all([third.read(signal), third.readStops(0, signal)]);
+    await Promise.all([third.read(signal), third.readUnexpectedBoots(0, signal)]);
     expect([first.logs().length, second.logs(), third.logs()]).toEqual([atFirst, [], ['log 192.168.1.102']]);
   });
 
   it('are read for the doctor only of machines that booted in the time that it asks about', async () => {
     const program = open(withIntel(rebootedAt(readAt - 2 * minute)));
-    await program.readStops(readAt - minute, signal);
+    await program.readUnexpectedBoots(readAt - minute, signal);
     expect(program.logs()).toEqual([]);
-    await program.readStops(readAt - 3 * minute, signal);
+    await program.readUnexpectedBoots(readAt - 3 * minute, signal);
     expect(program.logs()).toEqual(['log 192.168.1.102']);
     await program.read(signal);
     expect(program.logs()).toHaveLength(3);
@@ -183,8 +183,8 @@ describe('log files', () => {
     [['pods'], false, 0],
     [['pods'], true, 3],
     [['kernel.log.1', 'pods'], false, 3],
-  ])('are only skipped if a whole listing lacks them: %j, partial: %s', async (names, mayLack, count) => {
-    const list = { entries: names.map((name) => ({ name })), mayLack };
+  ])('are only skipped if a whole listing lacks them: %j, partial: %s', async (names, mayBeIncomplete, count) => {
+    const list = { entries: names.map((name) => ({ name })), mayBeIncomplete };
     const program = open(homelabNodes, {}, { list });
     const { missing } = await program.read(signal);
     expect(program.logs()).toHaveLength(count);
@@ -263,7 +263,7 @@ describe('the files', () => {
 
 it('does not count watching some nodes as watching the others', async () => {
   const partial = open(homelabNodes, { only: ['10.0.0.1', '10.0.0.2'] });
-  partial.keepUp();
+  partial.keepUpdated();
   await vi.advanceTimersByTimeAsync(2000);
   partial.stop();
   const lastLooked = async (more: Partial<RecorderOptions>) =>

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { getLoadError, lastValue, loading } from '../../../source/domain/loaded.ts';
 import { selectEtcd, selectMembers } from '../../../source/state/selectors.ts';
 import { update } from '../../../source/state/store.ts';
-import type { StreamCall, StreamEnd } from '../../../source/talosctl/runner.ts';
+import type { StreamCall, StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { type FactOverrides, failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { startSurveyLab } from '../../helpers/survey-lab.ts';
@@ -32,7 +32,7 @@ it('does not run talosctl health while a node is silent, and does so as soon as 
 it('ends talosctl health when a node goes silent meanwhile: it would wait for that one', async () => {
   const lab = startSurveyLab({
     cluster: clusterOf(nodes),
-    follow: ({ command }) => (command[0] === 'health' ? new Promise<StreamEnd>(() => {}) : undefined),
+    follow: ({ command }) => (command[0] === 'health' ? new Promise<StreamResult>(() => {}) : undefined),
   });
   lab.reader.start();
   await expect.poll(() => lab.calls.some((call) => call.startsWith('health'))).toBe(true);
@@ -79,7 +79,7 @@ it('asks nobody else where talosctl health says nothing within its time limit', 
   onTestFinished(() => {
     vi.useRealTimers();
   });
-  const follow = (call: StreamCall): Promise<StreamEnd> | undefined =>
+  const follow = (call: StreamCall): Promise<StreamResult> | undefined =>
     call.command[0] === 'health' ? new Promise(() => {}) : undefined;
   const lab = startSurveyLab({ cluster: clusterOf(nodes), follow });
   lab.reader.start();

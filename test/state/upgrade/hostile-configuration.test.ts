@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { getPlannedCommandWords, shownCommand } from '../../../source/program/shown-command.ts';
-import { readConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
+import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { isImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
@@ -15,7 +15,7 @@ const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d
 function inputWith(image: string, nodes: PlanInput['nodes'], version = 'v1.13.9'): PlanInput {
   const text = `machine: {install: {image: ${JSON.stringify(image)}}}`;
   const printed = `node: a\nspec: ${JSON.stringify(text)}\n`;
-  const configuration = readConfigurations(printed)[0]?.value;
+  const configuration = parseMachineConfigurations(printed)[0]?.value;
   if (!configuration) throw new Error('it cannot be read');
   return makeInput({
     nodes,

@@ -29,7 +29,7 @@ const second = (): Promise<unknown> => vi.advanceTimersByTimeAsync(1000);
 describe('reading again', () => {
   it('begins where nobody has begun, and reads once', async () => {
     const lab = open();
-    const work = lab.reader.readAnew();
+    const work = lab.reader.readFresh();
     await second();
     await work;
     expect(lab.reader.isComplete()).toBe(true);
@@ -50,7 +50,7 @@ describe('reading again', () => {
     lab.reader.start();
     await second();
     let isOver = false;
-    void lab.reader.readAnew().then(() => {
+    void lab.reader.readFresh().then(() => {
       isOver = true;
     });
     answers.shift()?.();
@@ -71,7 +71,7 @@ describe('reading again', () => {
     update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
     const health = callsOf(lab, 'health');
     let isOver = false;
-    void lab.reader.readAnew().then(() => {
+    void lab.reader.readFresh().then(() => {
       isOver = true;
     });
     await second();
@@ -88,7 +88,7 @@ describe('reading again', () => {
     await second();
     const away = homelabNodes.map((node) => ({ ...node, contact: failingContact(4) }));
     update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
-    const work = lab.reader.readAnew();
+    const work = lab.reader.readFresh();
     await second();
     await work;
     expect(getLoadError(lab.survey.getState().cluster.kubernetes)).not.toBeNull();

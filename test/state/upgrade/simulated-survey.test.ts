@@ -3,7 +3,7 @@ import { lastValue } from '../../../source/domain/loaded.ts';
 import { unreadNode } from '../../../source/domain/preflight/survey.ts';
 import { createSurvey, type SurveyReader, whenSurveyed } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 import { noPods } from '../../helpers/survey-lab.ts';
 
@@ -26,7 +26,7 @@ it('the whole survey of the practice cluster, one node of which goes down and co
     readApiServers: async () => [],
     survey,
     cluster: lab.store,
-    client: createClient(lab.runner),
+    client: createTalosClient(lab.runner),
     channel: lab.feed,
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes: async () => noPods,
@@ -62,7 +62,7 @@ it('reads nothing again while nothing changes, and has few plans made', async ()
     readApiServers: async () => [],
     survey,
     cluster: lab.store,
-    client: createClient(lab.runner),
+    client: createTalosClient(lab.runner),
     channel: lab.feed,
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes: async () => noPods,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findSensor, type ReadOfNode } from '../../../source/state/meters/read-sensor.ts';
-import { readKernelCpu } from '../../../source/talosctl/meters/meter-parts.ts';
+import { parseProcStatCpu } from '../../../source/talosctl/meters/meter-parts.ts';
 
 /** The beginning of what `talosctl read /proc/stat` printed for a kernel with two cores. */
 const stat = `cpu  2294243 116063 798958 1454068 11886 0 20437 20674 0 0
@@ -9,11 +9,11 @@ cpu1 1150838 58439 401524 716090 9220 0 11721 10327 0 0
 `;
 
 it('reads the CPU times of the kernel in seconds, and refuses a line that is cut off', () => {
-  expect(readKernelCpu(stat)).toMatchObject({
+  expect(parseProcStatCpu(stat)).toMatchObject({
     totalSeconds: expect.closeTo(47_163.29),
     busySeconds: expect.closeTo(32_503.75),
   });
-  expect(() => readKernelCpu(stat.slice(0, 44))).toThrow();
+  expect(() => parseProcStatCpu(stat.slice(0, 44))).toThrow();
 });
 
 it.each([

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type ValueChange, valueChanges } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
-import { changedConfiguration } from '../../../source/talosctl/parse/changed-configuration.ts';
+import { applyConfigurationChanges } from '../../../source/talosctl/parse/changed-configuration.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): ValueChange => ({
@@ -33,7 +33,7 @@ const link = (name: string) => `apiVersion: v1alpha1\nkind: LinkConfig\nname: ${
 describe('a changed configuration', () => {
   it('differs from the text of the node in the changed line only', () => {
     const path = ['machine', 'sysctls', 'vm.swappiness'];
-    expect(changedConfiguration(node, [{ ...set('', '10'), path }])).toBe(
+    expect(applyConfigurationChanges(node, [{ ...set('', '10'), path }])).toBe(
       node.replace('"60" # as before', '"10" # as before'),
     );
   });
@@ -81,12 +81,12 @@ describe('a changed configuration', () => {
     ],
     ['line ends of Windows', 'a: 1 # one\r\nb: 2\r\n', [set('b', 3)], 'a: 1 # one\nb: 3\n'],
   ])('%s', (_, text, changes, wanted) => {
-    expect(changedConfiguration(text, changes)).toBe(wanted);
+    expect(applyConfigurationChanges(text, changes)).toBe(wanted);
   });
 
   it('keeps documents without a change to the letter', () => {
     const odd = "# odd\nkind: Odd\nlist: [ 'a',   b ]\n";
-    const changed = changedConfiguration(`---\n${odd}---\n${host}`, [set('hostname', 'b', 'HostnameConfig')]);
+    const changed = applyConfigurationChanges(`---\n${odd}---\n${host}`, [set('hostname', 'b', 'HostnameConfig')]);
     expect(changed).toBe(`${odd}---\n${host.replace('hostname: a', 'hostname: b')}`);
   });
 });
@@ -130,7 +130,7 @@ const drafts = fc.record({
 });
 
 const written = (recording: string, { drawn, documents }: FcValue<typeof drafts>): string =>
-  changedConfiguration(recording, [
+  applyConfigurationChanges(recording, [
     ...parts.flatMap(([path, ...values], at) => (drawn[at] ? [set(path, values[drawn[at] - 1])] : [])),
     ...documents,
   ]);
@@ -142,7 +142,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])('applied differences are gone, and nothing 
     const [wanted, there] = [written(recording, one), written(recording, other)];
     const all = compare(wanted, there);
     const applied = all.filter((_, at) => isChosen[at % isChosen.length]);
-    const changed = changedConfiguration(there, valueChanges(applied, documentsOf(wanted)));
+    const changed = applyConfigurationChanges(there, valueChanges(applied, documentsOf(wanted)));
     // A list is replaced as a whole.
     const done = new Set(applied.map(fieldOf));
     expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));

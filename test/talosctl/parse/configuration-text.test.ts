@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { hiddenMark } from '../../../source/domain/tabs/secrets.ts';
 import {
-  readConfigurationText,
+  parseConfigurationText,
   withoutConfigurationSecrets,
 } from '../../../source/talosctl/parse/configuration-text.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -10,11 +10,11 @@ import { readRecordings } from '../../helpers/recordings.ts';
 const printed = (text: string): string =>
   `node: 192.168.1.101\nmetadata:\n    id: v1alpha1\nspec: ${JSON.stringify(text)}\n`;
 
-const hiddenOf = (text: string): string => readConfigurationText(printed(text)).hidden?.join('\n') ?? 'null';
+const hiddenOf = (text: string): string => parseConfigurationText(printed(text)).hidden?.join('\n') ?? 'null';
 
 describe('a machine configuration', () => {
   const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
-  const { whole, hidden } = readConfigurationText(recording?.stdout ?? '');
+  const { whole, hidden } = parseConfigurationText(recording?.stdout ?? '');
 
   it('is read as recorded, with its comments', () => {
     expect(whole[0]).toBe('version: v1alpha1 # Indicates the schema used to decode the contents.');
@@ -31,7 +31,7 @@ describe('a machine configuration', () => {
   });
 
   it('of an older version is the mapping itself', () => {
-    const { whole: lines, hidden: safe } = readConfigurationText(
+    const { whole: lines, hidden: safe } = parseConfigurationText(
       'node: n\nspec:\n    version: v1alpha1\n    machine:\n        type: worker\n        token: abc.def\n',
     );
     expect(lines).toEqual(['version: v1alpha1', 'machine:', '  type: worker', '  token: abc.def']);
@@ -40,7 +40,7 @@ describe('a machine configuration', () => {
 
   it('that talosctl up to 1.11 quotes twice reads like any other, and hides its secrets', () => {
     const text = 'machine:\n  type: worker\n  token: abc.def\n';
-    expect(readConfigurationText(printed(`${JSON.stringify(text)}\n`))).toEqual(readConfigurationText(printed(text)));
+    expect(parseConfigurationText(printed(`${JSON.stringify(text)}\n`))).toEqual(parseConfigurationText(printed(text)));
   });
 
   it('is not shown without its secrets where it is one text', () => {
@@ -52,7 +52,7 @@ describe('a machine configuration', () => {
     const files = 'machine:\n  files:\n    - permissions: 0o600\n      path: /var/x\n  sysctls:\n    a: "1"\n';
     expect(hiddenOf(files)).toBe(files.trimEnd());
     const mapping = `spec:\n${files.replace(/^(?=.)/gm, '    ')}`;
-    expect(readConfigurationText(mapping)).toEqual({
+    expect(parseConfigurationText(mapping)).toEqual({
       whole: files.trimEnd().split('\n'),
       hidden: files.trimEnd().split('\n'),
     });
@@ -65,21 +65,21 @@ describe('a machine configuration', () => {
   });
 
   it('that is no YAML is hidden whole, and quoted in no error', () => {
-    expect(readConfigurationText(printed('a: [secret\nb: }')).hidden).toBeNull();
+    expect(parseConfigurationText(printed('a: [secret\nb: }')).hidden).toBeNull();
     for (const bad of ['', 'spec:', 'a: [secret', 'node: n\n']) {
-      expect(() => readConfigurationText(bad)).toThrow(/^(no YAML|no machine configuration)$/);
+      expect(() => parseConfigurationText(bad)).toThrow(/^(no YAML|no machine configuration)$/);
     }
   });
 
   it('is clean of control characters, hidden or not', () => {
-    const { whole: lines, hidden: safe } = readConfigurationText(printed('a: "x\\e[31mred"\nb: \u001b[2Jy\n'));
+    const { whole: lines, hidden: safe } = parseConfigurationText(printed('a: "x\\e[31mred"\nb: \u001b[2Jy\n'));
     expect([...lines, ...(safe ?? [])].join('\n')).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
   });
 });
 
 describe('the configuration of Talos 1.14', () => {
   const recording = readRecordings('v1.14.0-rc.1', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
-  const { whole, hidden } = readConfigurationText(recording?.stdout ?? '');
+  const { whole, hidden } = parseConfigurationText(recording?.stdout ?? '');
   const text = hidden?.join('\n') ?? '';
 
   it('has no field that is not known', () => {
@@ -153,7 +153,7 @@ describe('what is hidden', () => {
     ['a virtual machine', 'guest:\n  cloudInit:\n    userData: |\n      #cloud-config\n      SECRET'],
   ])('of %s', (_, text) => {
     expect(hiddenOf(text)).not.toContain('SECRET');
-    expect(readConfigurationText(printed(text)).whole.join('\n')).toContain('SECRET');
+    expect(parseConfigurationText(printed(text)).whole.join('\n')).toContain('SECRET');
   });
 
   it('is a key behind a certificate, in base64, too', () => {
@@ -243,7 +243,7 @@ describe('what is hidden', () => {
 });
 
 it('one that is too long to be taken apart is hidden whole, and there for who asks for its secrets', () => {
-  const { whole, hidden } = readConfigurationText(printed(`a: ${'b'.repeat(2_000_001)}`));
+  const { whole, hidden } = parseConfigurationText(printed(`a: ${'b'.repeat(2_000_001)}`));
   expect(hidden).toBeNull();
   expect(whole.length).toBeGreaterThan(1);
 });

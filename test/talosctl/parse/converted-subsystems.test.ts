@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type ConvertedMachine, planConversion } from '../../../source/domain/convert/plan.ts';
 import { excludedBy } from '../../../source/domain/convert/rules.ts';
-import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { rewrite } from '../../../source/talosctl/parse/converted-text.ts';
+import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
+import { rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
 
 const ryzen: ConvertedMachine = {
   name: 'ryzen',
@@ -19,12 +19,12 @@ const base = {
 
 /** The new documents of a patch, without the lines that all have. */
 function converted(text: string, more: Partial<ConvertedMachine> = {}, only: readonly string[] | null = null): string {
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const [, plan] = planConversion([base, { file: 'a.yaml', documents: read.documents }], [{ ...ryzen, ...more }], only);
   if (!plan) return '';
   const stays = plan.stays.map(({ subsystem, reason }) => `${subsystem}: ${reason}`);
-  return [...stays, rewrite(text, plan).replaceAll('apiVersion: v1alpha1\n', '')].join('\n').trimEnd();
+  return [...stays, rewriteToNewForm(text, plan).replaceAll('apiVersion: v1alpha1\n', '')].join('\n').trimEnd();
 }
 
 const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

@@ -5,16 +5,16 @@ import { subsystems } from '../../../source/domain/convert/rules.ts';
 import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
-import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { findRewriteBlocker, rewrite } from '../../../source/talosctl/parse/converted-text.ts';
+import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
+import { findRewriteBlocker, rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 function converted(text: string, role: ConvertedRole = 'worker', only: readonly string[] | null = null): string {
-  const read = readDocuments(text);
+  const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const machine = { name: 'ryzen', role, version: 'v1.14.2', files: ['a.yaml'] };
   const [plan] = planConversion([{ file: 'a.yaml', documents: read.documents }], [machine], only);
-  return plan ? rewrite(text, plan) : '';
+  return plan ? rewriteToNewForm(text, plan) : '';
 }
 
 const whole = `# ryzen, under the stairs

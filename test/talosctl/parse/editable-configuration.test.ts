@@ -1,19 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { type EditableConfiguration, editable } from '../../../source/talosctl/parse/editable-configuration.ts';
+import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
+import {
+  type EditableConfiguration,
+  toEditableConfiguration,
+} from '../../../source/talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../../source/talosctl/parse/secret-placeholders.ts';
-import { withSecrets } from '../../../source/talosctl/parse/with-secrets.ts';
+import { restoreSecrets } from '../../../source/talosctl/parse/with-secrets.ts';
 import { recorded } from '../../helpers/configurations.ts';
 
 function edit(text: string): EditableConfiguration {
-  const result = editable(text);
+  const result = toEditableConfiguration(text);
   if ('reason' in result) throw new Error(`${result.reason}, line ${result.line}`);
   return result;
 }
 
 function restore(text: string, secrets: PlaceholderSecrets): string {
-  const result = withSecrets(text, secrets);
+  const result = restoreSecrets(text, secrets);
   if ('reason' in result) throw new Error(`${result.reason}, line ${result.line}`);
   return result.text;
 }
@@ -109,14 +112,14 @@ port: 17
   });
 
   it('is not made of what is not YAML', () => {
-    expect(editable('a: [SECRET\n')).toEqual({ reason: expect.not.stringContaining('SECRET'), line: 2 });
+    expect(toEditableConfiguration('a: [SECRET\n')).toEqual({ reason: expect.not.stringContaining('SECRET'), line: 2 });
   });
 });
 
 describe('putting the secrets back', () => {
   const { text, secrets } = edit(small);
   const valuesOf = (edited: string) => {
-    const read = readDocuments(restore(edited, secrets));
+    const read = parseConfigDocuments(restore(edited, secrets));
     return 'documents' in read ? read.documents[0]?.value : read;
   };
 
@@ -157,12 +160,12 @@ describe('putting the secrets back', () => {
     ['a: "<secret machine.token> <sec"', 'a part of a <secret …> placeholder is missing', 1],
     ['a:\n\tb: 1', 'a tab is used where YAML needs spaces', 2],
   ])('refuses %j', (edited, reason, line) => {
-    expect(withSecrets(edited, secrets)).toEqual({ reason: expect.stringContaining(reason), line });
+    expect(restoreSecrets(edited, secrets)).toEqual({ reason: expect.stringContaining(reason), line });
   });
 
   it('knows the line of the edited text for each line of the whole one', () => {
     const edited = `${text}\nlast: 1\n`;
-    const result = withSecrets(edited, secrets);
+    const result = restoreSecrets(edited, secrets);
     if ('reason' in result) throw new Error(result.reason);
     const lines = result.text.split('\n');
     const at = (start: string) => result.lineBefore(lines.findIndex((line) => line.trim().startsWith(start)) + 1);
@@ -220,10 +223,10 @@ describe('an unedited configuration', () => {
     fc.assert(
       fc.property(document, styles, (made, style) => {
         const whole = stringify(made, { ...style, aliasDuplicateObjects: false });
-        const before = readDocuments(whole.replace(/\r\n?/g, '\n'));
+        const before = parseConfigDocuments(whole.replace(/\r\n?/g, '\n'));
         fc.pre('documents' in before);
         const { text, secrets } = edit(whole);
-        expect(readDocuments(restore(text, secrets))).toEqual(before);
+        expect(parseConfigDocuments(restore(text, secrets))).toEqual(before);
       }),
       { numRuns: 100 },
     );

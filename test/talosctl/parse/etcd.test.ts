@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  normalizeId,
-  readErrorsCell,
-  readEtcdMember,
-  readEtcdStatus,
-  readSize,
+  normalizeMemberId,
+  parseErrorsCell,
+  parseEtcdMemberRow,
+  parseEtcdStatusRow,
+  parseHumanSize,
 } from '../../../source/talosctl/parse/etcd.ts';
 import { parseEtcdMembers, parseEtcdStatus } from '../../../source/talosctl/parsers.ts';
 import { questionOf, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
@@ -23,7 +23,7 @@ const row = {
 
 describe('etcd status', () => {
   it('has decimal member ids in its errors: they are the hexadecimal ones of the tables', () => {
-    expect(readEtcdStatus(row)).toEqual({
+    expect(parseEtcdStatusRow(row)).toEqual({
       memberId: 'f5739d62b6377bf0',
       leaderId: 'f629db32dffa6e3a',
       learner: false,
@@ -40,29 +40,29 @@ describe('etcd status', () => {
   });
 
   it('has no leader where etcd prints zeroes', () => {
-    const status = readEtcdStatus({ ...row, LEADER: '0000000000000000', ERRORS: 'etcdserver: no leader' });
+    const status = parseEtcdStatusRow({ ...row, LEADER: '0000000000000000', ERRORS: 'etcdserver: no leader' });
     expect(status).toMatchObject({ leaderId: null, errors: ['etcdserver: no leader'], alarms: [] });
   });
 
   it('reads an alarm without a member, as a real etcd reports it', () => {
-    expect(readErrorsCell('alarm:CORRUPT , etcdserver: no leader')).toEqual({
-      alarms: [{ memberId: normalizeId('0'), alarm: 'CORRUPT' }],
+    expect(parseErrorsCell('alarm:CORRUPT , etcdserver: no leader')).toEqual({
+      alarms: [{ memberId: normalizeMemberId('0'), alarm: 'CORRUPT' }],
       errors: ['etcdserver: no leader'],
     });
   });
 
   it('keeps words beside alarms', () => {
-    expect(readErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE ')).toEqual({
+    expect(parseErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE ')).toEqual({
       alarms: [
-        { memberId: normalizeId('1'), alarm: 'CORRUPT' },
-        { memberId: normalizeId('2'), alarm: 'NOSPACE' },
+        { memberId: normalizeMemberId('1'), alarm: 'CORRUPT' },
+        { memberId: normalizeMemberId('2'), alarm: 'NOSPACE' },
       ],
       errors: ['etcdserver: no leader'],
     });
   });
 
   it.each([{ MEMBER: 'no id' }, { LEADER: '' }, { 'RAFT TERM': 'x' }])('is no row with %j', (wrong) => {
-    expect(readEtcdStatus({ ...row, ...wrong })).toBeNull();
+    expect(parseEtcdStatusRow({ ...row, ...wrong })).toBeNull();
   });
 });
 
@@ -75,11 +75,11 @@ describe('sizes as etcd status has them', () => {
     ['2.1 GB', 2_100_000_000],
     ['8 EB', 8e18],
   ])('%s', (cell, bytes) => {
-    expect(readSize(cell)).toBe(bytes);
+    expect(parseHumanSize(cell)).toBe(bytes);
   });
 
   it.each(['', '59', 'MB', '59 MiB', '-5 MB', '1e3 MB', '59  MB', '5 9 MB', 'B 59'])('not %j', (cell) => {
-    expect(readSize(cell)).toBeNull();
+    expect(parseHumanSize(cell)).toBeNull();
   });
 
   it.each([
@@ -89,12 +89,12 @@ describe('sizes as etcd status has them', () => {
     ['without a size the amount counts', 'much', '21 MB (36.16%)', 21_000_000],
     ['anything else is not known', '59 MB', 'some (much)', null],
   ])('%s', (_, size, inUse, bytes) => {
-    expect(readEtcdStatus({ ...row, 'DB SIZE': size, 'IN USE': inUse })?.inUseBytes).toBe(bytes);
+    expect(parseEtcdStatusRow({ ...row, 'DB SIZE': size, 'IN USE': inUse })?.inUseBytes).toBe(bytes);
   });
 
   it('are not known where there is no such column', () => {
     const { 'DB SIZE': _, 'IN USE': __, 'RAFT INDEX': ___, ...rest } = row;
-    expect(readEtcdStatus(rest)).toMatchObject({ dbBytes: null, inUseBytes: null, raftIndex: null });
+    expect(parseEtcdStatusRow(rest)).toMatchObject({ dbBytes: null, inUseBytes: null, raftIndex: null });
   });
 });
 
@@ -139,7 +139,7 @@ describe.each(recordedVersions())('the recordings of %s', (version) => {
 describe('etcd members', () => {
   it('have the hosts of their peer URLs, also IPv6, and no name before they start', () => {
     expect(
-      readEtcdMember({
+      parseEtcdMemberRow({
         ID: '1f',
         HOSTNAME: '',
         'PEER URLS': 'https://[fd00::1]:2380,https://10.0.0.1:2380',

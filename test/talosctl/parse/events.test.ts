@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { createEventReader, eventTime, noEventsRead, readEvents } from '../../../source/talosctl/parse/events.ts';
+import {
+  createEventLineParser,
+  initialEventsParserState,
+  parseEventsChunk,
+  parseEventTime,
+} from '../../../source/talosctl/parse/events.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const recorded = (version: string, scenario: string) => {
@@ -10,7 +15,7 @@ const recorded = (version: string, scenario: string) => {
 
 describe.each(recordedVersions())('the events recorded of %s', (version) => {
   it('are told with node, kind, subject and message', () => {
-    const events = createEventReader().push(recorded(version, 'healthy'));
+    const events = createEventLineParser().push(recorded(version, 'healthy'));
     expect(events).toHaveLength(15);
     expect(new Set(events.map(({ node }) => node))).toEqual(
       new Set(['192.168.1.101', '192.168.1.102', '192.168.1.103']),
@@ -32,7 +37,7 @@ describe.each(recordedVersions())('the events recorded of %s', (version) => {
   });
 
   it('are those of the nodes that answer', () => {
-    const events = createEventReader().push(recorded(version, 'node-down'));
+    const events = createEventLineParser().push(recorded(version, 'node-down'));
     expect(new Set(events.map(({ node }) => node))).toEqual(new Set(['192.168.1.101', '192.168.1.102']));
   });
 });
@@ -42,7 +47,7 @@ describe('the lines of an event', () => {
   const second = '                kubelet                PREPARING: Running pre state';
 
   it('may come one by one', () => {
-    const reader = createEventReader();
+    const reader = createEventLineParser();
     expect(reader.push([first])).toEqual([]);
     expect(reader.push([second])).toHaveLength(1);
   });
@@ -58,18 +63,18 @@ describe('the lines of an event', () => {
       { subject: 'kubelet', message: 'FAILED: no' },
     ],
   ])('%s are an event', (_, one, two, event) => {
-    expect(createEventReader().push([one, two])).toMatchObject([event]);
+    expect(createEventLineParser().push([one, two])).toMatchObject([event]);
   });
 
   it('begin with an ID, which tells when it was', () => {
-    const [event] = createEventReader().push([first, second]);
+    const [event] = createEventLineParser().push([first, second]);
     expect(event?.id).toBe('dc0epd1ksduesmerp3sg');
-    expect(new Date(eventTime('dc0epd1ksduesmerp3sg')).toISOString()).toBe('2026-11-21T00:58:28.000Z');
+    expect(new Date(parseEventTime('dc0epd1ksduesmerp3sg')).toISOString()).toBe('2026-11-21T00:58:28.000Z');
   });
 
   it('that make no sense are none, and spoil none', () => {
     const garbage = ['NODE   ID   EVENT', second, '', '{"x": 1}', first, first, second, second];
-    expect(createEventReader().push(garbage)).toHaveLength(1);
+    expect(createEventLineParser().push(garbage)).toHaveLength(1);
   });
 });
 
@@ -78,7 +83,7 @@ describe.each(recordedVersions())('the events of talosctl %s', (version) => {
     readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('events --tail 5'))?.stdout ?? '';
 
   it('are each read with its time', () => {
-    const { events, rest } = readEvents(noEventsRead, stdout);
+    const { events, rest } = parseEventsChunk(initialEventsParserState, stdout);
     expect(events).toHaveLength(15);
     expect(rest).toBe('');
     const last = events.at(-1);
@@ -88,10 +93,10 @@ describe.each(recordedVersions())('the events of talosctl %s', (version) => {
   });
 
   it('are the same however the output is cut', () => {
-    const whole = readEvents(noEventsRead, stdout).events;
+    const whole = parseEventsChunk(initialEventsParserState, stdout).events;
     for (const size of [1, 3, 50, 97]) {
-      let read = noEventsRead;
-      for (let at = 0; at < stdout.length; at += size) read = readEvents(read, stdout.slice(at, at + size));
+      let read = initialEventsParserState;
+      for (let at = 0; at < stdout.length; at += size) read = parseEventsChunk(read, stdout.slice(at, at + size));
       expect(read.events).toEqual(whole);
     }
   });
@@ -103,17 +108,17 @@ describe('hostile events', () => {
 
   it('are cleaned, and told once', () => {
     const event = `${first}                kubelet                FAILED: \u001b[2J\u0007x\n`;
-    const { events } = readEvents(readEvents(noEventsRead, event), event);
+    const { events } = parseEventsChunk(parseEventsChunk(initialEventsParserState, event), event);
     expect(events.map(({ message }) => message)).toEqual(['FAILED: x']);
   });
 
   it('what is no event is passed over', () => {
     const noise = 'NODE   ID\n\u0000\u001b]0;x\u0007\n   \nno event\n';
-    expect(readEvents(noEventsRead, noise).events).toEqual([]);
-    expect(readEvents(noEventsRead, `${first}${noise}${first}`).events).toEqual([]);
+    expect(parseEventsChunk(initialEventsParserState, noise).events).toEqual([]);
+    expect(parseEventsChunk(initialEventsParserState, `${first}${noise}${first}`).events).toEqual([]);
   });
 
   it('a line without an end is not kept for ever', () => {
-    expect(readEvents(noEventsRead, 'x'.repeat(100_000)).rest).toBe('');
+    expect(parseEventsChunk(initialEventsParserState, 'x'.repeat(100_000)).rest).toBe('');
   });
 });

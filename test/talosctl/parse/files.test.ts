@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Folder, Usage } from '../../../source/domain/tabs/files.ts';
-import { parseFolder, parseUsage } from '../../../source/talosctl/parse/files.ts';
+import { parseDiskUsage, parseFolderListing } from '../../../source/talosctl/parse/files.ts';
 
 // Of these commands nothing is recorded: the texts are set as Go's tabwriter does it for the format strings of
 // cmd/talosctl/cmd/talos/list.go and diskusage.go.
@@ -9,9 +9,9 @@ const node = '192.168.1.101';
 const now = Date.parse('2026-12-18T01:40:00Z');
 
 const folder = (lines: readonly string[], answered = true): Folder | undefined =>
-  parseFolder(`${lines.join('\n')}\n`, [node], () => answered, now).values.get(node);
+  parseFolderListing(`${lines.join('\n')}\n`, [node], () => answered, now).values.get(node);
 const usage = (lines: readonly string[]): Usage | undefined =>
-  parseUsage(`${lines.join('\n')}\n`, [node], () => true, now).values.get(node);
+  parseDiskUsage(`${lines.join('\n')}\n`, [node], () => true, now).values.get(node);
 
 const older = [
   'NODE            MODE          UID   GID   SIZE(B)   LASTMOD             NAME',
@@ -34,7 +34,7 @@ const newer = [
 describe('what a folder holds', () => {
   it('is read without its labels, as of talosctl 1.6', () => {
     const read = folder(older);
-    expect(read).toMatchObject({ isFolder: true, mayLack: false });
+    expect(read).toMatchObject({ isFolder: true, mayBeIncomplete: false });
     expect(read?.entries.map(({ name, kind, target }) => [name, kind, target])).toEqual([
       ['-rf', 'file', null],
       ['bin', 'link', 'usr/bin'],
@@ -66,7 +66,7 @@ describe('what a folder holds', () => {
   it('has the year that talosctl leaves out', () => {
     const at = (moment: string, when: string): string | undefined => {
       const lines = [older[0] ?? '', `${node}   -rw-r--r--    0     0     1         ${moment}     a`];
-      const { values } = parseFolder(`${lines.join('\n')}\n`, [node], () => true, Date.parse(when));
+      const { values } = parseFolderListing(`${lines.join('\n')}\n`, [node], () => true, Date.parse(when));
       return new Date(values.get(node)?.entries[0]?.modifiedAt ?? 0).toISOString().slice(0, 10);
     };
     expect(at('Dec 31 23:59:59', '2027-01-01T00:00:00Z')).toBe('2026-12-31');
@@ -77,7 +77,7 @@ describe('what a folder holds', () => {
 
   it('may be one file, or nothing', () => {
     const [header = '', own = ''] = older;
-    expect(folder([header, own])).toEqual({ isFolder: true, entries: [], mayLack: false });
+    expect(folder([header, own])).toEqual({ isFolder: true, entries: [], mayBeIncomplete: false });
     expect(folder([header, `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     hosts`])).toMatchObject({
       isFolder: false,
       entries: [{ name: 'hosts' }],
@@ -85,7 +85,7 @@ describe('what a folder holds', () => {
   });
 
   it('says that something may lack where talosctl told of an error, too', () => {
-    expect(folder(older, false)?.mayLack).toBe(true);
+    expect(folder(older, false)?.mayBeIncomplete).toBe(true);
   });
 });
 
@@ -129,13 +129,13 @@ describe('what takes how much room', () => {
 
   it('is read with the node, and without it', () => {
     const named = rows.map((row) => `${node}   ${row}`);
-    expect(usage(['NODE            SIZE         NAME', ...named])).toEqual({ folders, mayLack: false });
-    expect(usage(['SIZE         NAME', ...rows])).toEqual({ folders, mayLack: false });
+    expect(usage(['NODE            SIZE         NAME', ...named])).toEqual({ folders, mayBeIncomplete: false });
+    expect(usage(['SIZE         NAME', ...rows])).toEqual({ folders, mayBeIncomplete: false });
   });
 
   it('is told of each node that was asked', () => {
     const text = `NODE   SIZE   NAME\na      1      .\nb      2      .\n`;
-    const { values } = parseUsage(text, ['a', 'b'], () => true, now);
+    const { values } = parseDiskUsage(text, ['a', 'b'], () => true, now);
     expect([...values].map(([name, { folders: reported }]) => [name, reported[0]?.bytes])).toEqual([
       ['a', 1],
       ['b', 2],
@@ -144,8 +144,8 @@ describe('what takes how much room', () => {
 });
 
 describe.each([
-  ['a folder', parseFolder, older],
-  ['usage', parseUsage, ['SIZE   NAME', '1      .']],
+  ['a folder', parseFolderListing, older],
+  ['usage', parseDiskUsage, ['SIZE   NAME', '1      .']],
 ] as const)('%s', (_, parse, lines) => {
   it('that is cut off, garbage or nothing is no answer', () => {
     const read = (text: string) => parse(text, [node], () => true, now);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getPart, type PartName, parts } from '../../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartName, partsByName } from '../../../source/talosctl/tabs/parts.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
@@ -64,7 +64,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     };
     expect(argv).toContain('cpus');
     expect(stderr).toContain('is ambiguous');
-    expect(parts.processors.reader([]).command).toContain('processors.hardware.talos.dev');
+    expect(partsByName.processors.reader([]).command).toContain('processors.hardware.talos.dev');
   });
 });
 

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createHealthProgress } from '../../../source/talosctl/parse/health.ts';
+import { createHealthProgressParser } from '../../../source/talosctl/parse/health.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
 const stepsOf = (...pieces: readonly string[]) => {
-  const progress = createHealthProgress();
+  const progress = createHealthProgressParser();
   for (const piece of pieces) progress.push(piece);
   return progress.steps();
 };

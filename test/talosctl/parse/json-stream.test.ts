@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readFirstStates, readJsonStream } from '../../../source/talosctl/parse/json-stream.ts';
+import { parseInitialNodeStates, parseJsonStream } from '../../../source/talosctl/parse/json-stream.ts';
 import degraded from '../../fixtures/talosctl/v1.13.3/degraded/get-machinestatus-n-192.168.1.101-192.168.1.102-192.168.1.103-o-json.json' with {
   type: 'json',
 };
 
 describe('a run of JSON objects', () => {
   it('may be pretty-printed or one a line', () => {
-    expect(readJsonStream('{\n  "a": 1\n}\n{"b":{"c":"}"}}\n')).toEqual({
+    expect(parseJsonStream('{\n  "a": 1\n}\n{"b":{"c":"}"}}\n')).toEqual({
       objects: [{ a: 1 }, { b: { c: '}' } }],
       broken: false,
     });
@@ -24,7 +24,7 @@ describe('a run of JSON objects', () => {
     // Cut within a long string: there are 2¹⁰⁰ ways to split it, and one is tried.
     [`{"a":1}\n{"b":"${'x'.repeat(100)}`, [{ a: 1 }], true],
   ])('%j', (text, objects, broken) => {
-    expect(readJsonStream(text)).toEqual({ objects, broken });
+    expect(parseJsonStream(text)).toEqual({ objects, broken });
   });
 
   it('gives back what was printed, whatever stands in it', () => {
@@ -32,7 +32,7 @@ describe('a run of JSON objects', () => {
       fc.property(fc.array(fc.dictionary(fc.string(), fc.jsonValue())), fc.constantFrom(0, 4), (list, indent) => {
         const printed = list.map((object) => JSON.stringify(object, null, indent)).join('\n');
         const expected = list.map((object) => JSON.parse(JSON.stringify(object)));
-        expect(readJsonStream(printed)).toEqual({ objects: expected, broken: false });
+        expect(parseJsonStream(printed)).toEqual({ objects: expected, broken: false });
       }),
     );
   });
@@ -41,7 +41,7 @@ describe('a run of JSON objects', () => {
     fc.assert(
       fc.property(fc.string(), fc.nat(40), (text, cut) => {
         const whole = '{"whole": true}';
-        const { objects } = readJsonStream(`${whole}${text.slice(0, cut)}`);
+        const { objects } = parseJsonStream(`${whole}${text.slice(0, cut)}`);
         expect(objects[0]).toEqual({ whole: true });
       }),
     );
@@ -49,7 +49,7 @@ describe('a run of JSON objects', () => {
 });
 
 it('reads what each machine says of itself', () => {
-  expect([...readFirstStates(degraded.stdout)]).toEqual([
+  expect([...parseInitialNodeStates(degraded.stdout)]).toEqual([
     ['192.168.1.101', { stage: 'running', ready: false }],
     ['192.168.1.102', { stage: 'running', ready: true }],
     ['192.168.1.103', { stage: 'running', ready: true }],
@@ -57,13 +57,13 @@ it('reads what each machine says of itself', () => {
 });
 
 it('leaves out what is cut off, or not as expected', () => {
-  expect(readFirstStates(degraded.stdout.slice(0, -30)).size).toBe(2);
-  expect(readFirstStates('').size).toBe(0);
+  expect(parseInitialNodeStates(degraded.stdout.slice(0, -30)).size).toBe(2);
+  expect(parseInitialNodeStates('').size).toBe(0);
   const odd = ['{}', '{"spec":null}', '{"node":"a","spec":{"stage":1,"status":{"ready":true}}}', '{"node":"a"}'];
-  expect(readFirstStates(odd.join('\n')).size).toBe(0);
+  expect(parseInitialNodeStates(odd.join('\n')).size).toBe(0);
 });
 
 it('cannot talk to the terminal', () => {
   const text = '{"node":"a","spec":{"stage":"\\u001b[31mrun\\nning","status":{"ready":true}}}';
-  expect(readFirstStates(text).get('a')?.stage).toBe('run ning');
+  expect(parseInitialNodeStates(text).get('a')?.stage).toBe('run ning');
 });

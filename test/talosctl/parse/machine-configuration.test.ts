@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
-import { createClient } from '../../../source/talosctl/client.ts';
-import { readConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
+import { createTalosClient } from '../../../source/talosctl/client.ts';
+import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { recorded } from '../../helpers/configurations.ts';
 import { answer, expectCalls } from '../../helpers/fake-runner.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -9,7 +9,7 @@ import { readRecordings } from '../../helpers/recordings.ts';
 const printed = (spec: string, node = '192.168.1.101') => `node: ${node}\nmetadata:\n    id: v1alpha1\nspec: ${spec}\n`;
 /** As talosctl prints it: one text in quotes. */
 const quoted = (text: string) => printed(JSON.stringify(text));
-const one = (stdout: string) => readConfigurations(stdout)[0]?.value;
+const one = (stdout: string) => parseMachineConfigurations(stdout)[0]?.value;
 const nothing = { installImage: null, extraKernelArguments: [], clusterEndpoint: null, virtualAddresses: [] };
 
 const old = `version: v1alpha1
@@ -42,7 +42,7 @@ const quotedTwice = (text: string) => printed(JSON.stringify(`${JSON.stringify(t
 describe('a machine configuration', () => {
   it('as recorded: of several documents in one text', () => {
     const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
-    expect(readConfigurations(recording?.stdout ?? '')).toEqual([
+    expect(parseMachineConfigurations(recording?.stdout ?? '')).toEqual([
       {
         revision: { digest: expect.stringMatching(/^[\da-f]{64}$/), updatedAt: expect.any(Number) },
         node: '192.168.1.101',
@@ -60,7 +60,7 @@ describe('a machine configuration', () => {
 
   it('as recorded of Talos 1.14: one in use, and one on the disk', () => {
     const { stdout } = JSON.parse(recorded('v1.14.0-rc.1', 'configuration.json')) as { stdout: string };
-    const both = readConfigurations(stdout);
+    const both = parseMachineConfigurations(stdout);
     expect(both.map(({ isOnDisk }) => isOnDisk)).toEqual([true, false]);
     for (const { value } of both) expect(value?.documents).toContain('KubeletConfig');
   });
@@ -122,7 +122,7 @@ name: not-an-address
     const read = async (stdout: string) => {
       const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
       const way = { endpoint: 'e', timeoutMs: 1000 };
-      return (await createClient(runner).readSurvey('configuration', [node], way)).values.get(node);
+      return (await createTalosClient(runner).readSurvey('configuration', [node], way)).values.get(node);
     };
     const active = quoted(`${main}---\nkind: VolumeConfig\n`);
     expect(await read(`${disk}---\n${active}`)).toMatchObject({
@@ -181,7 +181,7 @@ name: not-an-address
 
   it('of several nodes is told apart, though one cannot be read', () => {
     const stdout = [quoted(old), printed('"a: [b"', 'b'), printed('"machine: {install: 3}"', 'c')].join('---\n');
-    expect(readConfigurations(stdout).map(({ node, value }) => [node, value !== null])).toEqual([
+    expect(parseMachineConfigurations(stdout).map(({ node, value }) => [node, value !== null])).toEqual([
       ['192.168.1.101', true],
       ['b', false],
       ['c', false],
@@ -197,7 +197,7 @@ name: not-an-address
       virtualAddresses: ['10.0.0.9'],
       documents: ['Layer2VIPConfig'],
     };
-    expect(readConfigurations(`${printedOf('a')}---\r\n${printedOf('b')}`)).toEqual([
+    expect(parseMachineConfigurations(`${printedOf('a')}---\r\n${printedOf('b')}`)).toEqual([
       { node: 'a', isOnDisk: false, value, revision: expect.anything() },
       { node: 'b', isOnDisk: false, value, revision: expect.anything() },
     ]);
@@ -226,7 +226,7 @@ name: not-an-address
     ['that is nested without an end', quoted('['.repeat(100_000))],
     ['with tags of its own', quoted('machine: !!js/function x')],
   ])('%s is not read', (_, stdout) => {
-    expect(readConfigurations(stdout).every(({ value }) => value === null)).toBe(true);
+    expect(parseMachineConfigurations(stdout).every(({ value }) => value === null)).toBe(true);
   });
 
   it.each(['machine: [s3cret', 'machine: {install: {image: {s3cret: 1}}}', 's3cret: *s3cret'])(
@@ -234,7 +234,7 @@ name: not-an-address
     async (text) => {
       const node = '192.168.1.101';
       const runner = { ...expectCalls([]), run: async () => answer({ stdout: quoted(text) }) };
-      const reading = await createClient(runner).readSurvey('configuration', [node], {
+      const reading = await createTalosClient(runner).readSurvey('configuration', [node], {
         endpoint: 'e',
         timeoutMs: 1000,
       });

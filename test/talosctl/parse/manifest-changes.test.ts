@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { readManifestChanges } from '../../../source/talosctl/parse/manifest-changes.ts';
+import { parseManifestChanges } from '../../../source/talosctl/parse/manifest-changes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { simulate } from '../../helpers/simulate.ts';
 
 const none = { created: [], changed: [], deleted: [], unknown: [] };
-const read = (...lines: readonly string[]) => readManifestChanges(['updating manifests', ...lines].join('\r\n'));
+const read = (...lines: readonly string[]) => parseManifestChanges(['updating manifests', ...lines].join('\r\n'));
 
 describe('the changes of upgrade-k8s to manifests', () => {
   it('have the deletions of a real dry run', () => {
     const [recording] = readRecordings('v1.13.3', 'real-manifests-pruned');
-    expect(readManifestChanges(recording?.stdout ?? '')).toEqual({
+    expect(parseManifestChanges(recording?.stdout ?? '')).toEqual({
       ...none,
       deleted: ['Namespace/storage', 'Secret/kube-system/keys'],
     });
@@ -24,8 +24,8 @@ describe('the changes of upgrade-k8s to manifests', () => {
       'Secret/kube-system/keys',
     ];
     for (const recording of [preview, run])
-      expect(readManifestChanges(recording?.stdout ?? '')?.deleted.toSorted()).toEqual(deleted);
-    expect(readManifestChanges(preview?.stdout ?? '')?.unknown).toEqual([]);
+      expect(parseManifestChanges(recording?.stdout ?? '')?.deleted.toSorted()).toEqual(deleted);
+    expect(parseManifestChanges(preview?.stdout ?? '')?.unknown).toEqual([]);
   });
 
   it('have no line of a diff, which may hold secrets', () => {
@@ -55,8 +55,8 @@ describe('the changes of upgrade-k8s to manifests', () => {
       (await simulate(`upgrade-k8s -n 192.168.1.101 --to 1.34.1 ${flags}`.trim())).stdout;
     const preview = await run('--dry-run');
     expect(preview).toMatch(/\(dry run\)\n < Pruned ConfigMap\/\S+\n--- a\/v1\.ConfigMap\//);
-    expect(readManifestChanges(preview)?.unknown).toEqual([]);
+    expect(parseManifestChanges(preview)?.unknown).toEqual([]);
     expect(await run('')).toContain('\n < deleted ConfigMap/');
-    expect(readManifestChanges(await run('--manifests-no-prune'))?.deleted).toEqual([]);
+    expect(parseManifestChanges(await run('--manifests-no-prune'))?.deleted).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readDeviceCounters, readLinks, readRoutes, readTimeServers } from '../../../source/talosctl/parse/network.ts';
-import { parseConnections, resourceParser } from '../../../source/talosctl/parsers.ts';
+import { parseDeviceCounters, readLinks, readRoutes, readTimeServers } from '../../../source/talosctl/parse/network.ts';
+import { createResourceParser, parseConnections } from '../../../source/talosctl/parsers.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.101';
@@ -52,7 +52,7 @@ const resource = (spec: unknown) => JSON.stringify({ node, metadata: { id: 'an\u
 
 describe('resources of the network', () => {
   it('may tell little, and what they tell is clean', () => {
-    const read = resourceParser(readLinks, 'null-when-none');
+    const read = createResourceParser(readLinks, 'null-when-none');
     const [link] =
       read(resource({ speedMbit: 4_294_967_295, hardwareAddr: '' }), [node], () => true, 0).values.get(node) ?? [];
     expect(link).toMatchObject({
@@ -66,7 +66,7 @@ describe('resources of the network', () => {
   });
 
   it('a route to everywhere is the default route, of either family', () => {
-    const read = resourceParser(readRoutes, 'null-when-none');
+    const read = createResourceParser(readRoutes, 'null-when-none');
     for (const dst of ['', '0.0.0.0/0', '::/0', null]) {
       const [route] = read(resource({ dst, table: 7 }), [node], () => true, 0).values.get(node) ?? [];
       expect(route).toMatchObject({ destination: null, table: '7' });
@@ -74,7 +74,7 @@ describe('resources of the network', () => {
   });
 
   it('time servers are those of all resources', () => {
-    const read = resourceParser(readTimeServers, 'null-when-none');
+    const read = createResourceParser(readTimeServers, 'null-when-none');
     const text = resource({ timeServers: ['a.example', '\u0007b.example'] }) + resource({ timeServers: null });
     expect(read(text, [node], () => true, 0).values.get(node)).toEqual(['a.example', 'b.example']);
   });
@@ -84,7 +84,7 @@ describe('/proc/net/dev', () => {
   it('is read line by line, whatever stands close to the colon', () => {
     const text =
       'Inter-|   Receive  |  Transmit\n face |bytes packets errs\n    lo: 1 2 3 4 0 0 0 0 5 6 7 8 0 0 0 0\neth0.7:10 2 0 0 0 0 0 0 5 6 0 0 0 0 0 0\n';
-    expect(readDeviceCounters(text)).toEqual([
+    expect(parseDeviceCounters(text)).toEqual([
       {
         device: 'lo',
         received: { bytes: 1, packets: 2, errors: 3, drops: 4 },
@@ -95,6 +95,6 @@ describe('/proc/net/dev', () => {
   });
 
   it('another text is refused', () => {
-    expect(() => readDeviceCounters('no such file')).toThrow('no device');
+    expect(() => parseDeviceCounters('no such file')).toThrow('no device');
   });
 });

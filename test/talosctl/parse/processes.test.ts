@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readParent, readProcess } from '../../../source/talosctl/parse/processes.ts';
+import { parseParentPid, parseProcessRow } from '../../../source/talosctl/parse/processes.ts';
 import { parseProcesses } from '../../../source/talosctl/parsers.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
@@ -29,32 +29,34 @@ describe('a row', () => {
   const row = { PID: '7', STATE: 'S', THREADS: '2', 'CPU-TIME': '1.50', RESMEM: '', VIRTMEM: '1 PB' };
 
   it('may lack what is not told', () => {
-    expect(readProcess(row)).toMatchObject({
+    expect(parseProcessRow(row)).toMatchObject({
       residentBytes: null,
       virtualBytes: 1e15,
       label: null,
       command: '',
     });
-    expect(readProcess({ ...row, LABEL: 'system_u:system_r:init_t:s0' })?.label).toBe('system_u:system_r:init_t:s0');
+    expect(parseProcessRow({ ...row, LABEL: 'system_u:system_r:init_t:s0' })?.label).toBe(
+      'system_u:system_r:init_t:s0',
+    );
   });
 
   it('is none without numbers, and is clean whatever it holds', () => {
-    expect(readProcess({ ...row, PID: 'x' })).toBeNull();
-    expect(readProcess({ ...row, PID: '-1' })).toBeNull();
-    expect(readProcess({})).toBeNull();
-    expect(readProcess({ ...row, COMMAND: '\x1b[2Jevil\x07' })?.command).toBe('evil');
+    expect(parseProcessRow({ ...row, PID: 'x' })).toBeNull();
+    expect(parseProcessRow({ ...row, PID: '-1' })).toBeNull();
+    expect(parseProcessRow({})).toBeNull();
+    expect(parseProcessRow({ ...row, COMMAND: '\x1b[2Jevil\x07' })?.command).toBe('evil');
   });
 });
 
 describe('the parent of a process', () => {
   it('stands behind a name that may hold anything', () => {
-    expect(readParent('42 (kubelet) S 17 42 42 0 -1')).toBe(17);
-    expect(readParent('42 (a) S 9) (b c) R 18 42')).toBe(18);
+    expect(parseParentPid('42 (kubelet) S 17 42 42 0 -1')).toBe(17);
+    expect(parseParentPid('42 (a) S 9) (b c) R 18 42')).toBe(18);
   });
 
   it('is none of the first process, nor of what is no such line', () => {
-    expect(readParent('1 (init) S 0 1 1')).toBeNull();
-    expect(readParent('')).toBeNull();
-    expect(readParent('garbage ) x y z')).toBeNull();
+    expect(parseParentPid('1 (init) S 0 1 1')).toBeNull();
+    expect(parseParentPid('')).toBeNull();
+    expect(parseParentPid('garbage ) x y z')).toBeNull();
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseMachineRole, versionOfImage } from '../../../source/talosctl/parse/resources.ts';
+import { parseImageVersion, parseMachineRole } from '../../../source/talosctl/parse/resources.ts';
 
 describe('the Kubernetes version of a kubelet image', () => {
   it.each([
@@ -9,7 +9,7 @@ describe('the Kubernetes version of a kubelet image', () => {
     ['ghcr.io/siderolabs/kubelet:v1.34.1@sha256:abc', null],
     ['mirror/kubelet:latest', null],
   ])('%s is %s', (image, version) => {
-    expect(versionOfImage(image)).toBe(version);
+    expect(parseImageVersion(image)).toBe(version);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readSupportProblems } from '../../../source/talosctl/run-client.ts';
+import { parseSupportProblems } from '../../../source/talosctl/run-client.ts';
 
 it('reads the table of what could not be collected', () => {
   const stderr = `WARNING: skew\nProcessed with errors:
@@ -10,7 +10,7 @@ it('reads the table of what could not be collected', () => {
 Support bundle is written to support.zip
 after
 `;
-  expect(readSupportProblems(stderr)).toEqual([
+  expect(parseSupportProblems(stderr)).toEqual([
     {
       source: '192.168.1.103',
       message: 'rpc error: code = Unavailable desc = connection error dial tcp: no route to host',
@@ -24,14 +24,14 @@ it('reads the table of talosctl 1.6, whose heading stands on standard output', (
   const stderr = `   SOURCE          ERROR
    192.168.1.103   rpc error: code = Unavailable desc = connection error
 `;
-  expect(readSupportProblems(stderr)).toEqual([
+  expect(parseSupportProblems(stderr)).toEqual([
     { source: '192.168.1.103', message: 'rpc error: code = Unavailable desc = connection error' },
   ]);
 });
 
 it('reads what talosctl 1.14 says of Kubernetes at its end; a worker has none to tell of', () => {
   const below = (words: string) =>
-    readSupportProblems(`Support bundle is written to x\nfailed to create kubernetes client: ${words}\n`);
+    parseSupportProblems(`Support bundle is written to x\nfailed to create kubernetes client: ${words}\n`);
   const dial = 'Get "https://192.168.1.101:6443/api/v1": dial tcp: connect: connection refused';
   expect(below(dial)).toEqual([{ source: 'cluster', message: `failed to create kubernetes client: ${dial}` }]);
   expect(below('rpc error: code = Unimplemented desc = kubeconfig is only available on control plane nodes')).toEqual(
@@ -40,19 +40,19 @@ it('reads what talosctl 1.14 says of Kubernetes at its end; a worker has none to
 });
 
 it('finds none where there is no table', () => {
-  expect(readSupportProblems('')).toEqual([]);
-  expect(readSupportProblems('error: no\nSupport bundle is written to x\n')).toEqual([]);
+  expect(parseSupportProblems('')).toEqual([]);
+  expect(parseSupportProblems('error: no\nSupport bundle is written to x\n')).toEqual([]);
 });
 
 it('takes neither escapes nor more than is worth reading', () => {
   const rows = Array.from({ length: 5000 }, (_, index) => `   n${index}   \u001b[31mbad\u001b[0m`).join('\n');
-  const problems = readSupportProblems(`Processed with errors:\n${rows}`);
+  const problems = parseSupportProblems(`Processed with errors:\n${rows}`);
   expect(problems).toHaveLength(200);
   expect(problems[0]).toEqual({ source: 'n0', message: 'bad' });
 });
 
 it('shows output that is neither the table nor the last line', () => {
-  expect(readSupportProblems('3 things went wrong\n')).toEqual([
+  expect(parseSupportProblems('3 things went wrong\n')).toEqual([
     { source: 'talosctl', message: expect.stringContaining('"3 things went wrong"') },
   ]);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import {
-  noWatchRead,
+  initialWatchParserState,
   parseResourceTable,
-  readResourceText,
+  parseResourceText,
+  parseWatchChunk,
   readResourceTypes,
-  readWatch,
 } from '../../../source/talosctl/parse/any-resource.ts';
-import { resourceParser } from '../../../source/talosctl/parsers.ts';
+import { createResourceParser } from '../../../source/talosctl/parsers.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
@@ -20,7 +20,7 @@ function recorded(version: string, command: string): string {
 const all = () => true;
 const none = () => false;
 const types = (stdout: string) =>
-  resourceParser(readResourceTypes, 'required')(stdout, [ryzen], all, 0).values.get(ryzen) ?? [];
+  createResourceParser(readResourceTypes, 'required')(stdout, [ryzen], all, 0).values.get(ryzen) ?? [];
 const table = (stdout: string, asked: readonly string[] = [ryzen], answered = all) =>
   parseResourceTable(stdout, asked, answered, 0);
 
@@ -92,7 +92,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
 
   it('what is watched, however its output is cut', () => {
     const stdout = recorded(version, `get services -n ${ryzen} -o json --watch`);
-    const whole = readWatch(noWatchRead, stdout);
+    const whole = parseWatchChunk(initialWatchParserState, stdout);
     expect([...whole.watch.resources.keys()].map((key) => key.split('/')[1])).toContain('kubelet');
     expect(whole.watch.resources.get('runtime/dashboard')?.fields).toEqual([
       { path: 'healthy', text: 'false' },
@@ -101,8 +101,8 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     ]);
     expect(whole.watch.changes[0]?.at).toBeGreaterThan(Date.parse('2026-11-01'));
     for (const size of [1, 7, 100, 333]) {
-      let read = noWatchRead;
-      for (let at = 0; at < stdout.length; at += size) read = readWatch(read, stdout.slice(at, at + size));
+      let read = initialWatchParserState;
+      for (let at = 0; at < stdout.length; at += size) read = parseWatchChunk(read, stdout.slice(at, at + size));
       expect(read.watch.resources).toEqual(whole.watch.resources);
       expect(read.rest).toBe('');
     }
@@ -110,12 +110,12 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
 
   // Of the other two no machine configuration was recorded.
   it.runIf(version === 'v1.13.3')('a machine configuration, whose spec is one text', () => {
-    const text = readResourceText(recorded(version, `get machineconfig v1alpha1 -n ${ryzen} -o yaml`));
+    const text = parseResourceText(recorded(version, `get machineconfig v1alpha1 -n ${ryzen} -o yaml`));
     expect(text.type).toBe('machineconfigs.config.talos.dev');
     expect(text.specText?.split('\n')[0]).toMatch(/^version: v1alpha1/);
     // talosctl up to 1.11 quotes it a second time.
     const spec = JSON.stringify(`${JSON.stringify(`${text.specText}\n`)}\n`);
-    const twice = readResourceText(`metadata:\n  type: ${text.type}\nspec: ${spec}\n`);
+    const twice = parseResourceText(`metadata:\n  type: ${text.type}\nspec: ${spec}\n`);
     expect(twice).toMatchObject({ specText: text.specText, hiddenSpecText: text.hiddenSpecText });
   });
 });
@@ -157,27 +157,27 @@ describe('hostile resources', () => {
 
   it('YAML that cannot be read has no type, and is clean', () => {
     for (const text of ['a: [', ': : :', '&a [*a', '\t- x', '['.repeat(5000), '']) {
-      expect(readResourceText(text).specText).toBeNull();
+      expect(parseResourceText(text).specText).toBeNull();
     }
-    expect(readResourceText('a: "\u001b[2J"\u0007').text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
+    expect(parseResourceText('a: "\u001b[2J"\u0007').text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
     const bomb = [
       'a: &a [x,x,x,x,x,x,x,x,x]',
       ...'bcdefghij'.split('').map((name, at) => `${name}: &${name} [${Array(9).fill(`*${'abcdefghij'[at]}`).join()}]`),
     ];
-    expect(readResourceText(bomb.join('\n')).type).toBeNull();
+    expect(parseResourceText(bomb.join('\n')).type).toBeNull();
   });
 
   it('warns of nothing on standard error, where a warning would quote it', () => {
     const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    readResourceText('metadata:\n  id: x\nspec:\n  ? {token: s3cret}\n  : a\n  b: !odd s3cret\n');
+    parseResourceText('metadata:\n  id: x\nspec:\n  ? {token: s3cret}\n  : a\n  b: !odd s3cret\n');
     expect(warnings).not.toHaveBeenCalled();
   });
 
   it('what is no event of a watch is passed over, and never kept for ever', () => {
     const garbage = ['{}\n', '{\n"event": "created"\n}\n', 'noise\n}\n', '{\n  "event": "exploded"\n}\n'];
-    const read = garbage.reduce(readWatch, noWatchRead);
-    expect(read.watch).toBe(noWatchRead.watch);
-    expect(readWatch(noWatchRead, 'x'.repeat(5_000_000)).rest).toBe('');
+    const read = garbage.reduce(parseWatchChunk, initialWatchParserState);
+    expect(read.watch).toBe(initialWatchParserState.watch);
+    expect(parseWatchChunk(initialWatchParserState, 'x'.repeat(5_000_000)).rest).toBe('');
   });
 
   it('a spec that is deep, or wide, is cut', () => {
@@ -186,7 +186,7 @@ describe('hostile resources', () => {
     const wide = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`k${at}\u001b[2J`, 'x'.repeat(9000)]));
     for (const spec of [deep, wide]) {
       const event = { event: 'created', metadata: { id: 'a', version: 1 }, spec };
-      const { watch } = readWatch(noWatchRead, `${JSON.stringify(event, null, 4)}\n`);
+      const { watch } = parseWatchChunk(initialWatchParserState, `${JSON.stringify(event, null, 4)}\n`);
       const fields = watch.resources.get('/a')?.fields ?? [];
       expect(fields.length).toBeGreaterThan(0);
       expect(fields.length).toBeLessThanOrEqual(500);

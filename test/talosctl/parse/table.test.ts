@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readTable } from '../../../source/talosctl/parse/table.ts';
+import { parseTalosctlTable } from '../../../source/talosctl/parse/table.ts';
 
 describe('a table of talosctl', () => {
   it('has cells below their headings, with blanks inside', () => {
@@ -8,7 +8,7 @@ describe('a table of talosctl', () => {
       '192.168.1.101   59 MB     21 MB (36.16%)   ',
       '192.168.1.102   59 MB     21 MB (36.16%)   memberID:1 alarm:NOSPACE ',
     ].join('\n');
-    expect(readTable(text, ['NODE'])).toEqual([
+    expect(parseTalosctlTable(text, ['NODE'])).toEqual([
       { NODE: '192.168.1.101', 'DB SIZE': '59 MB', 'IN USE': '21 MB (36.16%)', ERRORS: '' },
       {
         NODE: '192.168.1.102',
@@ -21,16 +21,16 @@ describe('a table of talosctl', () => {
 
   it('counts cells in characters, as tabwriter does', () => {
     const text = 'NODE   NAME    STATE\nnœud   naïf😀   ok\n';
-    expect(readTable(text, ['NODE'])).toEqual([{ NODE: 'nœud', NAME: 'naïf😀', STATE: 'ok' }]);
+    expect(parseTalosctlTable(text, ['NODE'])).toEqual([{ NODE: 'nœud', NAME: 'naïf😀', STATE: 'ok' }]);
   });
 
   it('may begin with another column, after warnings', () => {
-    expect(readTable('WARNING: x\nSERVICE   STATE\napid      Running\n', ['NODE', 'SERVICE'])).toEqual([
+    expect(parseTalosctlTable('WARNING: x\nSERVICE   STATE\napid      Running\n', ['NODE', 'SERVICE'])).toEqual([
       { SERVICE: 'apid', STATE: 'Running' },
     ]);
   });
 
   it.each(['', 'garbage', 'NODES\nx'])('is none: %j', (text) => {
-    expect(readTable(text, ['NODE'])).toBeNull();
+    expect(parseTalosctlTable(text, ['NODE'])).toBeNull();
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
   classifyUpgradeProblem,
-  createEvictions,
-  createUpgradeProblems,
+  createEvictionTracker,
+  createProblemCollector,
 } from '../../../source/talosctl/parse/upgrade-problems.ts';
 
 const problemOf = (text: string, wasBegun = false) => {
-  const problems = createUpgradeProblems();
+  const problems = createProblemCollector();
   problems.add(classifyUpgradeProblem(text), text, wasBegun);
   return problems.all()[0];
 };
@@ -76,7 +76,7 @@ describe('an error of talosctl', () => {
   });
 
   it('is told once, is short, and goes on in the next line', () => {
-    const problems = createUpgradeProblems();
+    const problems = createProblemCollector();
     problems.goOn('of nothing');
     problems.add('other', 'a', false);
     problems.add('other', 'a', false);
@@ -104,7 +104,7 @@ describe('an error of talosctl', () => {
 
 describe('the error that ends a drain', () => {
   it('names the pods, be they evicted, deleted or waited for', () => {
-    const evictions = createEvictions();
+    const evictions = createEvictionTracker();
     evictions.ask('default', 'web', 1);
     evictions.readError(
       'error draining node "m1": [error when evicting pods/"web" -n "default": budget, with a comma, error when evicting pods/"db" -n "data" (will retry after 5s): no, error when waiting for pod "cache" in namespace "data" to terminate: global timeout reached: 5m0s]',
@@ -118,7 +118,7 @@ describe('the error that ends a drain', () => {
   });
 
   it('may name nobody', () => {
-    const evictions = createEvictions();
+    const evictions = createEvictionTracker();
     evictions.readError('error draining node "m1": context canceled', 1);
     expect(evictions.left()).toEqual([]);
   });
@@ -126,7 +126,7 @@ describe('the error that ends a drain', () => {
 
 describe('pods that were asked to go', () => {
   it('are in the way until they are gone; the reason stays when they are asked again', () => {
-    const evictions = createEvictions();
+    const evictions = createEvictionTracker();
     evictions.ask('a', 'one', 1);
     evictions.refuse('a', 'two', 'budget', 2);
     evictions.ask('a', 'two', 3);
@@ -137,7 +137,7 @@ describe('pods that were asked to go', () => {
   });
 
   it('have names that Kubernetes would take', () => {
-    const evictions = createEvictions();
+    const evictions = createEvictionTracker();
     evictions.ask('a', 'x'.repeat(600), 1);
     expect(evictions.left()).toEqual([]);
   });

@@ -7,7 +7,7 @@ import {
   type ProgressState,
   type ReportedProgress,
 } from '../../../source/domain/run/progress.ts';
-import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.103';
@@ -16,7 +16,7 @@ const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDra
 
 /** What is told when these pieces come one a second, and talosctl goes on. */
 function reported(command: FollowedCommand, ...pieces: readonly string[]): ReportedProgress {
-  const following = createUpgradeProgress(command, 0);
+  const following = createUpgradeProgressParser(command, 0);
   pieces.forEach((piece, index) => {
     following.push('stderr', piece, (index + 1) * 1000);
   });
@@ -53,7 +53,7 @@ function toldBy(version: string, scenario: string, flag: string): ReportedProgre
     (one) => one.version === version && one.scenario === scenario && one.recording.argv.join(' ').includes(flag),
   );
   if (!found) throw new Error(`no ${flag} in ${version}/${scenario}`);
-  const following = createUpgradeProgress(commandOf(version, found.recording), 0);
+  const following = createUpgradeProgressParser(commandOf(version, found.recording), 0);
   following.push('stderr', found.recording.stderr, 1000);
   following.push('stdout', found.recording.stdout, 1000);
   following.end(2000);
@@ -115,7 +115,7 @@ describe('what ends with the node away', () => {
     (version) => {
       for (const { recording } of all.filter((one) => one.version === version && one.scenario === 'power')) {
         if (!['reset', 'shutdown'].includes(recording.argv[0] ?? '')) continue;
-        const following = createUpgradeProgress(commandOf(version, recording), 0);
+        const following = createUpgradeProgressParser(commandOf(version, recording), 0);
         const met = recording.stderr.indexOf('events check condition met\n');
         for (let at = 0; at < recording.stderr.length; at += 7) {
           following.push('stderr', recording.stderr.slice(at, at + 7), at);
@@ -468,7 +468,7 @@ function cutAt(text: string, cuts: readonly number[]): readonly string[] {
 
 /** All of one moment: only then does it not matter which piece completed a line. */
 function atOnce(command: FollowedCommand, pieces: readonly string[]): ReportedProgress {
-  const following = createUpgradeProgress(command, 0);
+  const following = createUpgradeProgressParser(command, 0);
   for (const piece of pieces) following.push('stderr', piece, 1000);
   return following.progress();
 }
@@ -514,7 +514,7 @@ const ranks: Readonly<Record<ProgressState, number>> = {
 
 /** No step goes back, nor ends in two ways; and at most two run: the uncordon, and what it did not wait for. */
 function expectForward(command: FollowedCommand, pieces: readonly string[]): void {
-  const following = createUpgradeProgress(command, 0);
+  const following = createUpgradeProgressParser(command, 0);
   let before = following.progress();
   pieces.forEach((piece, index) => {
     following.push('stderr', piece, index);
@@ -553,7 +553,7 @@ describe('lines in any order, with garbage among them', () => {
 
 describe('endless output', () => {
   it('costs no more memory than a line, and a few words', () => {
-    const following = createUpgradeProgress(upgrade, 0);
+    const following = createUpgradeProgressParser(upgrade, 0);
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     for (const one of begun) following.push('stderr', one, 0);
     for (let i = 0; i < 2000; i++) {
@@ -570,7 +570,7 @@ describe('endless output', () => {
 
 describe('output that breaks off', () => {
   it('still tells the error it had begun, but no half of a name', () => {
-    const following = createUpgradeProgress(upgrade, 0);
+    const following = createUpgradeProgressParser(upgrade, 0);
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     for (const one of begun) following.push('stderr', one, 0);
     following.push('stdout', 'm1: evicting pod default/web-6d4', 1);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { Resource } from '../../../source/talosctl/parse/resources.ts';
+import type { TalosResource } from '../../../source/talosctl/parse/resources.ts';
 import {
+  readBootSecurity,
   readBootVolumes,
   readClusterId,
-  readFactory,
-  readSecurityState,
+  readFactorySchematic,
 } from '../../../source/talosctl/parse/upgrade-resources.ts';
 
-const of = (...specs: readonly unknown[]): readonly Resource[] =>
+const of = (...specs: readonly unknown[]): readonly TalosResource[] =>
   specs.map((spec) => ({ metadata: { id: 'x', version: 1 }, spec }));
 const volume = (parent: string, label: string, size: number) => ({ parent, partition_label: label, size });
 
@@ -33,19 +33,19 @@ describe('boot volumes', () => {
 });
 
 it('a security state that says nothing of UKI is not known to have one', () => {
-  expect(readSecurityState(of({ secureBoot: false }))).toEqual({ secureBoot: false, bootedWithUki: null });
+  expect(readBootSecurity(of({ secureBoot: false }))).toEqual({ secureBoot: false, bootedWithUki: null });
 });
 
 it('a schematic of the factory, with what it tells', () => {
   expect(
-    readFactory(of({ schematicId: 'ab', flavor: 'metal-installer', apiUrl: 'https://factory.talos.dev' })),
+    readFactorySchematic(of({ schematicId: 'ab', flavor: 'metal-installer', apiUrl: 'https://factory.talos.dev' })),
   ).toEqual({ id: 'ab', flavor: 'metal-installer', apiUrl: 'https://factory.talos.dev' });
-  expect(readFactory(of({ schematicId: 'a\u001bb', flavor: '' }))).toMatchObject({
+  expect(readFactorySchematic(of({ schematicId: 'a\u001bb', flavor: '' }))).toMatchObject({
     flavor: null,
     apiUrl: null,
   });
-  expect(readFactory([])).toBeNull();
-  expect(() => readFactory(of({ flavor: 'x' }))).toThrow('schematicId');
+  expect(readFactorySchematic([])).toBeNull();
+  expect(() => readFactorySchematic(of({ flavor: 'x' }))).toThrow('schematicId');
 });
 
 it('a cluster without an id has none', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { difference, type Frame } from '../../../source/terminal/painter/difference.ts';
-import { readPaintedLine } from '../../../source/terminal/painter/line.ts';
+import { diffFrames, type Frame } from '../../../source/terminal/painter/difference.ts';
+import { parsePaintedLine } from '../../../source/terminal/painter/line.ts';
 import { type Cell, Screen } from '../../helpers/screen.ts';
 
 const columns = 24;
@@ -10,7 +10,7 @@ const erase = '\x1b[m\x1b[H\x1b[J';
 
 const frameOf = (lines: readonly string[]): Frame => ({
   columns,
-  lines: Array.from({ length: rows }, (_, row) => readPaintedLine(lines[row] ?? '', columns)),
+  lines: Array.from({ length: rows }, (_, row) => parsePaintedLine(lines[row] ?? '', columns)),
 });
 
 const show = (screen: Screen, bytes: string): Promise<void> =>
@@ -79,7 +79,7 @@ describe('the difference of two frames', () => {
         let lines: readonly string[] = Array(rows).fill('');
         for (const next of steps) {
           const after = next(lines);
-          const bytes = difference(frameOf(lines), frameOf(after));
+          const bytes = diffFrames(frameOf(lines), frameOf(after));
           await Promise.all([show(painted, bytes), show(plain, plainly(after))]);
           expect(cellsOf(painted)).toEqual(cellsOf(plain));
           expect(bytes.length).toBeLessThanOrEqual(plainly(after).length);
@@ -99,7 +99,7 @@ describe('the difference of two frames', () => {
     // To xterm without newer tables an emoji has one column.
     for (const text of ['a👍b', 'a👍c 12 %', 'xyzc 12 %', '👍👍 e\u0301 1']) {
       const after = frameOf([text]);
-      await show(screen, difference(before, after));
+      await show(screen, diffFrames(before, after));
       before = after;
       for (const [column, { glyph }] of (after.lines[0]?.cells ?? []).entries()) {
         if (glyph.trim() !== '') expect(screen.cell(column, 0)?.text).toBe(glyph);

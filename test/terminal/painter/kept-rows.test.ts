@@ -3,7 +3,7 @@ import { array, constantFrom, integer, oneof, property, record, assert as that, 
 import { describe, expect, it } from 'vitest';
 import Output from '../../../node_modules/ink/build/output.js';
 import { type InkOutput, type InkOutputClass, keepRows } from '../../../source/terminal/painter/kept-rows.ts';
-import { readPaintedLine } from '../../../source/terminal/painter/line.ts';
+import { parsePaintedLine } from '../../../source/terminal/painter/line.ts';
 
 const Plain = Output as unknown as InkOutputClass;
 class Kept extends (Output as unknown as InkOutputClass) {}
@@ -32,7 +32,7 @@ function drawn(Class: InkOutputClass, draw: Draw, wanted = size) {
   const output = new Class(wanted);
   draw(output);
   const { output: text, height } = output.get();
-  return { height, rows: text.split('\n').map((row) => readPaintedLine(row, 100).cells) };
+  return { height, rows: text.split('\n').map((row) => parsePaintedLine(row, 100).cells) };
 }
 
 const lines: Draw = (output) => {

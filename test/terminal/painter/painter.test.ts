@@ -1,6 +1,6 @@
 import type { WriteStream } from 'node:tty';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createPaintPace } from '../../../source/terminal/paint-pace.ts';
+import { createPaintThrottle } from '../../../source/terminal/paint-pace.ts';
 import { createPainter } from '../../../source/terminal/painter/painter.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -27,7 +27,7 @@ function setUp({ isSynchronized = false } = {}) {
   const painter = createPainter({
     stdout: stdout as unknown as WriteStream,
     output: { isDrained: () => isDrained, onceDrained: (callback) => waiting.push(callback) },
-    pace: createPaintPace({ framesPerSecond: 2, roundTripMs: () => 0 }),
+    pace: createPaintThrottle({ framesPerSecond: 2, roundTripMs: () => 0 }),
     question: () => '',
     isSynchronized: () => isSynchronized,
     theme: (style) => style,

@@ -42,7 +42,7 @@ async function open(options: Options = {}) {
       store.setState({ kind: 'done', backup: '/home/kim/.talos/config.bak-1' }, true);
     },
     reset: () => {},
-    regainCommand: () => 'talos-tui talosconfig --context homelab',
+    recoveryCommand: () => 'talos-tui talosconfig --context homelab',
   };
   const state = clusterOf(homelabNodes, { certificateNotAfter: readAt + daysLeft * day, production, roles });
   const contexts: ContextsSource = {
@@ -61,7 +61,7 @@ async function open(options: Options = {}) {
     columns,
     rows,
     sources: { certificate, contexts },
-    takeAway: { copy },
+    exporter: { copy },
   });
   return { app, told: reported, copied };
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { graphemes } from '../../../source/text/width.ts';
+import { splitGraphemes } from '../../../source/text/width.ts';
 import type { Key } from '../../../source/ui/input/keys.ts';
 import type { TextFieldState } from '../../../source/ui/input/text-field.ts';
 import { editText, pasteText, textField } from '../../../source/ui/input/text-field.ts';
@@ -8,12 +8,12 @@ import { editText, pasteText, textField } from '../../../source/ui/input/text-fi
 /** `|` marks the cursor. */
 function field(marked: string): TextFieldState {
   const [before = '', after = ''] = marked.split('|');
-  return { text: before + after, cursor: graphemes(before).length };
+  return { text: before + after, cursor: splitGraphemes(before).length };
 }
 
 function marked(state: TextFieldState | 'submit' | 'cancel'): string {
   if (typeof state === 'string') return state;
-  const characters = graphemes(state.text);
+  const characters = splitGraphemes(state.text);
   return `${characters.slice(0, state.cursor).join('')}|${characters.slice(state.cursor).join('')}`;
 }
 
@@ -115,7 +115,7 @@ it('never leaves the text, whatever is typed', () => {
       let state = textField('');
       for (const pressed of keys) state = editText(state, pressed) as TextFieldState;
       expect(state.cursor).toBeGreaterThanOrEqual(0);
-      expect(state.cursor).toBeLessThanOrEqual(graphemes(state.text).length);
+      expect(state.cursor).toBeLessThanOrEqual(splitGraphemes(state.text).length);
     }),
   );
 });

@@ -57,7 +57,7 @@ describe('lines as they are drawn', () => {
     const both = format({}, [kubelet, etcd]);
     expect(textOf(draw([place(etcd, 0)], format({}, [etcd]))[0])).toMatch(/^interrupted; lines may be missing/);
     expect(textOf(draw([place(etcd, 0)], both)[0])).toMatch(/^etcd: interrupted; lines may/);
-    archive.remark(ring, 0, { kind: 'reboot', ...span });
+    archive.replaceMark(ring, 0, { kind: 'reboot', ...span });
     expect(textOf(draw([place(etcd, 0)], both)[0])).toMatch(/^etcd: ryzen rebooted/);
   });
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
-import { displayWidth, graphemes } from '../../../source/text/width.ts';
+import { displayWidth, splitGraphemes } from '../../../source/text/width.ts';
 import type { Range } from '../../../source/ui/core/log-view.ts';
 import {
   type Body,
@@ -30,7 +30,7 @@ const text = fc.oneof(
 /** The message ends between two characters, for a blank stands behind it. */
 const bodies = fc
   .tuple(text, fc.nat(70))
-  .map(([all, end]): Body => ({ text: all, messageEnd: graphemes(all).slice(0, end).join('').length }));
+  .map(([all, end]): Body => ({ text: all, messageEnd: splitGraphemes(all).slice(0, end).join('').length }));
 
 /** Ranges as a search finds them: ascending, not empty, never half of a surrogate pair. */
 const hitsIn = (all: string, places: readonly number[]): readonly Range[] => {
@@ -149,7 +149,7 @@ describe('what was found', () => {
     fc.assert(
       fc.property(text, hitPlaces, columns, (all, places, width) => {
         for (const row of wrapRows(plain(all), hitsIn(all, places), width, 99)) {
-          expect(row.flatMap((piece) => graphemes(piece.text))).toEqual(graphemes(textOf(row)));
+          expect(row.flatMap((piece) => splitGraphemes(piece.text))).toEqual(splitGraphemes(textOf(row)));
         }
       }),
     );

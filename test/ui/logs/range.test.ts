@@ -19,9 +19,9 @@ const ends = (lines: readonly string[]) => lines.map((line) => line.slice(line.i
 describe('the lines that are taken', () => {
   it('are those that are chosen, from either end, of those that pass the filter', () => {
     const { taken, at, pausedAt } = setUp();
-    expect(ends(taken({ pause: pausedAt(5), rangeFrom: at(3) }))).toEqual(['line 3', 'line 4', 'line 5']);
-    expect(ends(taken({ pause: pausedAt(3), rangeFrom: at(5) }))).toEqual(['line 3', 'line 4', 'line 5']);
-    const filtered = { pause: pausedAt(5), rangeFrom: at(3), filter: '-/ 3$/' };
+    expect(ends(taken({ pause: pausedAt(5), selectionStart: at(3) }))).toEqual(['line 3', 'line 4', 'line 5']);
+    expect(ends(taken({ pause: pausedAt(3), selectionStart: at(5) }))).toEqual(['line 3', 'line 4', 'line 5']);
+    const filtered = { pause: pausedAt(5), selectionStart: at(3), filter: '-/ 3$/' };
     expect(ends(taken(filtered))).toEqual(['line 4', 'line 5']);
   });
 
@@ -43,7 +43,7 @@ describe('the lines that are taken', () => {
 
   it('are asked for a thousand at a time, however many', () => {
     const { taken, at, pausedAt, reader } = setUp(5000);
-    expect(taken({ pause: pausedAt(4998), rangeFrom: at(1) })).toHaveLength(4998);
+    expect(taken({ pause: pausedAt(4998), selectionStart: at(1) })).toHaveLength(4998);
     let walks = 0;
     const counted: LogOrder = {
       ...reader.everything,
@@ -63,7 +63,7 @@ describe('the lines that are taken', () => {
       etcd,
     );
     const other = { ring: archive.open(etcd), line: 1 };
-    const chosen = view({ pause: { ...pausedAt(0), cursor: other }, rangeFrom: at(1) });
+    const chosen = view({ pause: { ...pausedAt(0), cursor: other }, selectionStart: at(1) });
     expect(rangeEnds(reader, chosen)).toEqual([at(1), other]);
     expect(texts(takenPlaces(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
   });

@@ -129,7 +129,7 @@ it('changes the theme, and says where the settings are', async () => {
 
 it.each([
   ['cordon', false, { kind: 'cordon', address: '192.168.1.101' }],
-  ['uncordon', true, { kind: 'uncordon', addresses: ['192.168.1.101'], isAnyones: true }],
+  ['uncordon', true, { kind: 'uncordon', addresses: ['192.168.1.101'], includesManualCordons: true }],
   ['drain', false, { kind: 'drain', address: '192.168.1.101' }],
 ])('begins to %s the selected node, and asks first', async (typed, isCordoned, request) => {
   const begun: unknown[] = [];
@@ -239,7 +239,7 @@ it('reaches every command by its name: its page, the action on the selected row,
     const [first] = listedEntries(screen);
     expect(first?.names ?? [], name).toContain(name);
     if (first?.line) return `${name}: ${first.line}`;
-    if (first?.binding?.isOfRow) return `${name}: ${first.keys} in ${first.place}`;
+    if (first?.binding?.isRowAction) return `${name}: ${first.keys} in ${first.place}`;
     first?.run();
     return `${name}: ${getFocus(screen.view.getState())}`;
   });

@@ -31,7 +31,7 @@ function expectSound(task: PowerTask, abilities: Abilities): void {
   for (const { values = [], typed } of listPowerOptions(task, abilities)) {
     expect(values.filter(({ isCurrent }) => isCurrent)).toHaveLength(typed ? 0 : 1);
   }
-  expect(explainPowerTask(task, abilities).isForGood).toBe(task.kind === 'reset');
+  expect(explainPowerTask(task, abilities).isIrreversible).toBe(task.kind === 'reset');
   if (task.kind !== 'reset') return;
   expect(task.wipeMode === 'system-disk' && task.userDisks.length > 0).toBe(false);
   expect(task.wipeMode === 'user-disks' && task.labels.length > 0).toBe(false);

@@ -190,8 +190,8 @@ export const runViews = {
   'taken up again': ours(confirming, {
     meanwhile: ['m1mac has rebooted and runs v1.13.3', 'nothing was started: intel is waiting for confirmation'],
   }),
-  working: ours(working, { step: stepOf(working, reported), sightings }),
-  'drain blocked': ours(drain, { step: stepOf(drain, draining), sightings: null }),
+  working: ours(working, { step: stepOf(working, reported), milestones: sightings }),
+  'drain blocked': ours(drain, { step: stepOf(drain, draining), milestones: null }),
   between: ours(ranTo(firstDone, { ...homelabPlan, soak: 600 }), {
     activity: { words: 'soaking', since: readAt, until: readAt + 600_000 },
   }),
@@ -205,8 +205,11 @@ export const runViews = {
     }),
     { checks: checksWith(check('quorum', [finding('blocked', 'etcd would lose its quorum')])) },
   ),
-  'rolled back': ours(rolled, { step: stepOf(rolled, { ...reported, isPostCheckPassed: true }), sightings }),
-  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), sightings }),
+  'rolled back': ours(rolled, {
+    step: stepOf(rolled, { ...reported, isPostCheckPassed: true }),
+    milestones: sightings,
+  }),
+  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), milestones: sightings }),
   ended: ours(complete, {
     report,
     ended: buildRunReport({
@@ -227,6 +230,6 @@ export const runViews = {
     run: progressOf(confirming),
   },
   'asked for a reset': ours(ranTo(toReset, resetPlan)),
-  'being reset': ours(wiping, { step: stepOf(wiping, wiped), sightings }),
+  'being reset': ours(wiping, { step: stepOf(wiping, wiped), milestones: sightings }),
   trouble: ours(confirming, { trouble: 'no space left on device' }),
 } as const satisfies Readonly<Record<string, RunView>>;

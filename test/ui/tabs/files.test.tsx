@@ -48,7 +48,9 @@ describe('while they are not there', () => {
       '✖ could not be read: lstat /var: no such file or directory',
     );
     expect(await frame(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
-    expect(await frame(reported({ isFolder: true, entries: [], mayLack: false }))).toContain('the directory is empty');
+    expect(await frame(reported({ isFolder: true, entries: [], mayBeIncomplete: false }))).toContain(
+      'the directory is empty',
+    );
   });
 
   it('what was read before stays, with its age', async () => {
@@ -142,7 +144,7 @@ describe('a file', () => {
       { ...common, name: 'null', isWhole: true, kind: 'device' },
     ];
     const app = await open(wide, {
-      [printed.list('/var')]: reported({ isFolder: true, entries, mayLack: false }),
+      [printed.list('/var')]: reported({ isFolder: true, entries, mayBeIncomplete: false }),
     });
     await app.press('\r');
     expect(app.lastFrame()).toContain('its name has characters that cannot be shown');

@@ -84,7 +84,7 @@ it('where Kubernetes comes first, its command is copied as it is typed, and R op
   };
   const copy = vi.fn(async () => 'copied');
   const sources = { power: fakePower(homelabNodes) };
-  const options = { columns: 80, rows: 24, upgrade, sources, takeAway: { copy } };
+  const options = { columns: 80, rows: 24, upgrade, sources, exporter: { copy } };
   const app = await renderApp(clusterOf(homelabNodes), options);
   await app.press('u4');
   expect(app.lastFrame()).toMatch(/R plans this Kubernetes upgrade[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/);

@@ -41,7 +41,7 @@ describe('a folder', () => {
     const hosts = sheetOf('files', file, { choices: fileChoices({ path: '/etc/hosts' }) });
     expect(hosts.summary).toBe('/etc/hosts, file');
     expect(hosts.sections[0]?.rows[0]?.details?.()[0]?.text).toBe('/etc/hosts');
-    const lacking = { [printed.list('/var')]: reported({ isFolder: true, entries: [], mayLack: true }) };
+    const lacking = { [printed.list('/var')]: reported({ isFolder: true, entries: [], mayBeIncomplete: true }) };
     expect(sheetOf('files', lacking).notes[0]?.text).toContain('incomplete; files that disappeared');
     const asked = sheetOf('files', file, { choices: fileChoices({ asked: '/etc/x.key' }) });
     expect(asked.notes[0]?.text).toContain('/etc/x.key may hold secrets');

@@ -262,7 +262,7 @@ describe('what is asked for', () => {
 
   it('is forgotten where it may hold secrets', () => {
     const forgets = (choice: Partial<Choice>): boolean =>
-      typeof resourcesTab.forgets === 'function' && resourcesTab.forgets(choose(choice));
+      typeof resourcesTab.shouldDiscard === 'function' && resourcesTab.shouldDiscard(choose(choice));
     expect(forgets({})).toBe(false);
     expect(forgets({ type: 'members.cluster.talos.dev' })).toBe(false);
     expect(forgets({ type: 'uniquemachinetokens.runtime.talos.dev' })).toBe(true);

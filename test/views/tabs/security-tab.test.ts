@@ -3,7 +3,7 @@ import { tabText } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartCommand, type WantedPart, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartCommand, type PartRequest, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -30,7 +30,7 @@ const resources = (...list: readonly Listed[]): string =>
     .map(([id, spec]) => `${JSON.stringify({ metadata: { id, version: 1 }, node: ryzen, spec }, null, 4)}\n`)
     .join('');
 
-const read = (part: WantedPart, stdout: string): Readings => ({
+const read = (part: PartRequest, stdout: string): Readings => ({
   [wantedKey(part.part)]: reported(partValue(part, stdout)),
 });
 const stateOf = (spec: object): Readings =>

@@ -93,11 +93,11 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
     const isRead = await print(plainText(lines));
     if (!isRead) end(exitCodes.healthy);
   };
-  const engine = startEngine({ ...setup, keepUp: true, showsHealth: true });
+  const engine = startEngine({ ...setup, keepUpdated: true, showsHealth: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { store } = engine;
   showReleases(store, setup);
-  openTimeline(engine, setup).keepUp();
+  openTimeline(engine, setup).keepUpdated();
   await printLines([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
   void printLines(summaryLines(store.getState()));
@@ -107,7 +107,7 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
     gatherMs,
     pauseMs: 0,
     shouldReportNew: true,
-    whatToDo: () => 'tell',
+    decideReport: () => 'tell',
     notify: (changes) => void printLines(changeLines(changes)),
   });
   shutdown.onCleanUp('screen', stop);

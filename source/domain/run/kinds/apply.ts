@@ -61,14 +61,14 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
     if (condition === 'on trial') return 'keep';
     return condition === 'staged' ? 'reboot' : null;
   },
-  mayRetry: (turn) => !isApplied(turn),
+  canRetry: (turn) => !isApplied(turn),
   repairs: {
     reboot: {
       does: ({ own }) =>
         `drains and reboots it. It ${own.condition === 'staged' ? 'uses its new' : 'has its previous'} configuration after that.`,
     },
   },
-  says: { untouched: () => ['Untouched: the new configuration was not applied.'] },
+  wording: { untouched: () => ['Untouched: the new configuration was not applied.'] },
 };
 
 /** The static pods are unhealthy, but the user may still keep the trial, as they may have been broken before. */

@@ -77,12 +77,14 @@ export interface Kind<Task extends RunTask = RunTask> extends ActionInfo {
   /** Returns the action that must be started next before the node is done, or null if there is none. */
   follows?(condition: Condition, step: Step): Action | null;
   /** Returns false if another attempt would change nothing. */
-  mayRetry?(turn: Turn): boolean;
+  canRetry?(turn: Turn): boolean;
   /** Whether the previous installation can be booted. The default is false. */
-  mayRollBack?(state: RunState, turn: Turn): boolean;
+  canRollBack?(state: RunState, turn: Turn): boolean;
   readonly repairs?: { readonly [Name in Action]?: Repair };
   /** These override the default texts of conditions that mean something else for this kind. */
-  readonly says?: { readonly [Name in Condition]?: (node: RunNode, history: ConditionHistory) => HeadingWithDetails };
+  readonly wording?: {
+    readonly [Name in Condition]?: (node: RunNode, history: ConditionHistory) => HeadingWithDetails;
+  };
 }
 
 export type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;

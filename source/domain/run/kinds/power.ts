@@ -70,7 +70,7 @@ export const rollbackKind: Kind<PowerTaskOfKind<'rollback'>> = {
   gerund: 'rolling back nodes of',
   purpose: 'boot its other installation',
   wanted: 'rolled back',
-  says: {
+  wording: {
     'rolled back': (node, { seen }) => [
       `Rolled back: it ${rollbackResult(node.fromVersion, seen) ?? 'runs its other installation'}, verified.`,
     ],

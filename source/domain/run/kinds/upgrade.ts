@@ -39,8 +39,8 @@ export const upgradeKind: Kind = {
     return action === 'rollback' ? verdictOfRollback(node, verdict, now) : verdict;
   },
   // If the failed version is still the default, a retry would keep it and delete the working installation.
-  mayRetry: (turn) => !runsNewSystem(turn) && !isNewStillDefault(turn),
-  mayRollBack,
+  canRetry: (turn) => !runsNewSystem(turn) && !isNewStillDefault(turn),
+  canRollBack: mayRollBack,
   repairs: {
     reboot: {
       purpose: ({ toVersion }) => `reboot it into ${toVersion}`,
@@ -54,7 +54,7 @@ export const upgradeKind: Kind = {
           : `reboots it into ${turn.node.fromVersion}, which is still on its disk.`,
     },
   },
-  says: {
+  wording: {
     untouched: ({ fromVersion }) => [
       `Untouched: runs ${fromVersion} as before.`,
       'Nothing was installed, and it has not rebooted.',

@@ -66,7 +66,7 @@ function reportedDamages(parts: CephParts): readonly Damage[] {
       gravity,
       ...(gravity === 'notice' && !isPressing && { remedy: null }),
       ...(extent > 0 && { extent }),
-      ...(isPressing && { isPressing }),
+      ...(isPressing && { isUrgent: isPressing }),
     };
   });
 }
@@ -141,7 +141,7 @@ function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[
         gravity: excluded.includes(id) ? 'notice' : 'degraded',
         message: `${title} OSD ${id}${node ? ` on ${node}` : ''} is not ready`,
         remedy: `check the pod ${cluster.namespace}/${pods[0]?.name}`,
-        ...(node !== undefined && { lostOn: [node] }),
+        ...(node !== undefined && { lostCopyNodes: [node] }),
       },
     ];
   });

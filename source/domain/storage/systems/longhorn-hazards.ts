@@ -36,7 +36,7 @@ function canMove(volume: LonghornVolume, node: string, { targets, sharesNodes }:
 }
 
 /** Assesses a node that holds all the good replicas of the volume. */
-function lastCopy({ subject, wanted, state, goodOn }: LonghornVolume, node: string): Finding {
+function lastCopy({ subject, wanted, state, goodReplicaNodes: goodOn }: LonghornVolume, node: string): Finding {
   if (goodOn.length >= wanted) {
     const message = `${subject} is unavailable while ${node} is down: it has no replica on another node`;
     return { kind: 'single', status: 'warning', when: 'down', message, remedy: null };
@@ -58,7 +58,7 @@ function lastCopy({ subject, wanted, state, goodOn }: LonghornVolume, node: stri
  * `canDeleteInstanceManagerPDB` in longhorn-manager, and applies to both data engines.
  */
 function unprotected(volume: LonghornVolume, node: string, rules: DrainRules): Finding | null {
-  const { subject, goodOn, attachedTo, isStrictLocal } = volume;
+  const { subject, goodReplicaNodes: goodOn, attachedTo, isStrictLocal } = volume;
   const { policy } = rules;
   // The drain detaches the volume, which stops its replicas, unless it is used on another node.
   const stops = attachedTo === '' || attachedTo === node;
@@ -99,7 +99,7 @@ function staysAttached(volume: LonghornVolume): Finding | null {
 
 /** In the result, `moves` is true if the policy makes Longhorn copy the replica to another node first. */
 function judgeReplica(volume: LonghornVolume, node: string, rules: DrainRules) {
-  const { goodOn, replicas } = volume;
+  const { goodReplicaNodes: goodOn, replicas } = volume;
   const isLast = goodOn.length > 0 && goodOn.every((one) => one === node);
   const last = isLast ? lastCopy(volume, node) : null;
   if (last?.status === 'blocked') return { findings: [last], moves: false };

@@ -153,7 +153,7 @@ export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
       return {
         ...volume,
         replicas,
-        goodOn: good.map(({ node }) => node),
+        goodReplicaNodes: good.map(({ node }) => node),
         /** Each number is the progress of one rebuild, in percent. */
         rebuilds: (enginesByVolume.get(volume.name) ?? []).flatMap(({ rebuilds }) => rebuilds),
         isAttachedManually: manual.has(volume.name),

@@ -4,7 +4,7 @@ import { joinVolumes, type LonghornObjects, type LonghornVolume, longhornLists }
 import type { CoreObjects, StorageSystem } from './system.ts';
 
 function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | 'isRebuilding'> {
-  const { subject, rebuilds, goodOn, wanted, isSharded, isUnschedulable } = volume;
+  const { subject, rebuilds, goodReplicaNodes: goodOn, wanted, isSharded, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
       message: `Longhorn is rebuilding ${subject}, ${Math.min(...rebuilds)}%`,
@@ -21,7 +21,7 @@ function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | '
   };
 }
 
-function detachedDamage({ name, subject, wanted, goodOn, replicas }: LonghornVolume): Damage {
+function detachedDamage({ name, subject, wanted, goodReplicaNodes: goodOn, replicas }: LonghornVolume): Damage {
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   const intact = replicas.filter(({ isIntact }) => isIntact);
   if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
@@ -33,19 +33,19 @@ function detachedDamage({ name, subject, wanted, goodOn, replicas }: LonghornVol
   const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
   if (intact.some((replica) => replica.missing === 'disk')) {
     const remedy = 'check the disks of its replicas in Longhorn, then attach the volume to rebuild them';
-    return { ...about('detached'), gravity: 'notice', isPressing: true, message, remedy };
+    return { ...about('detached'), gravity: 'notice', isUrgent: true, message, remedy };
   }
   const remedy = 'attach the volume, or turn on offline replica rebuilding in Longhorn';
   return { ...about('detached'), gravity: 'notice', message, remedy };
 }
 
-function lostCopies({ replicas }: LonghornVolume): Pick<Damage, 'lostOn'> {
+function lostCopies({ replicas }: LonghornVolume): Pick<Damage, 'lostCopyNodes'> {
   const lost = replicas.filter(({ isUsed, isIntact, missing }) => isUsed && (!isIntact || missing !== null));
-  return lost.length === 0 ? {} : { lostOn: lost.map(({ node }) => node) };
+  return lost.length === 0 ? {} : { lostCopyNodes: lost.map(({ node }) => node) };
 }
 
 function findVolumeDamage(volume: LonghornVolume): Damage | null {
-  const { name, subject, state, robustness, wanted, goodOn, replicas, isSharded } = volume;
+  const { name, subject, state, robustness, wanted, goodReplicaNodes: goodOn, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   if (robustness === 'faulted') {
     const message = `the Longhorn volume ${subject} is faulted`;
@@ -65,7 +65,7 @@ function findVolumeDamage(volume: LonghornVolume): Damage | null {
 }
 
 /** Replicas on a node that is down are included, because that is the node that users replace. */
-function listDataCopies({ subject, replicas, goodOn }: LonghornVolume): readonly DataCopy[] {
+function listDataCopies({ subject, replicas, goodReplicaNodes: goodOn }: LonghornVolume): readonly DataCopy[] {
   const nodes = new Set(replicas.filter(({ isUsed }) => isUsed).map(({ node }) => node));
   return [...nodes].map((node) => ({
     node,

@@ -90,7 +90,7 @@ export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, 
         isReady: pod !== undefined && isServing(pod),
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
         /** This is null for network storage. An unknown volume counts as local. */
-        dataOn: volume?.node === null ? null : (node ?? volume?.node ?? null),
+        dataNode: volume?.node === null ? null : (node ?? volume?.node ?? null),
       };
     });
     // The status is stale while the operator itself is being moved.

@@ -63,7 +63,7 @@ function findPrimaryBlocker(database: Database, node: string, cordoned: Readonly
     ];
   }
   const replicas = instances.filter(({ name }) => name !== primary);
-  if (!database.recreatesInstances && replicas.some(({ dataOn }) => dataOn === node)) {
+  if (!database.recreatesInstances && replicas.some(({ dataNode: dataOn }) => dataOn === node)) {
     return ['same-node', 'has its primary and a replica on local volumes of this node', spreadOut];
   }
   const [other] = replicas.flatMap((one) => one.node ?? []);
@@ -75,7 +75,7 @@ function findPrimaryBlocker(database: Database, node: string, cordoned: Readonly
 
 /** The budget allows one replica to be evicted, but a replica with a local volume cannot start elsewhere. */
 function findReplicaBlocker({ instances, primary, recreatesInstances }: Database, node: string): DrainBlocker | null {
-  const tied = instances.filter(({ name, dataOn }) => name !== primary && dataOn === node);
+  const tied = instances.filter(({ name, dataNode: dataOn }) => name !== primary && dataOn === node);
   if (tied.length < 2 || recreatesInstances) return null;
   return ['same-node', `has ${tied.length} replicas on local volumes of this node`, spreadOut];
 }
@@ -121,10 +121,10 @@ function findDatabaseHazards(database: Database, cordoned: ReadonlySet<string>):
 }
 
 function listDataCopies({ id, instances, isHibernated }: Database): readonly DataCopy[] {
-  return [...new Set(instances.flatMap(({ dataOn }) => dataOn ?? []))].map((node) => ({
+  return [...new Set(instances.flatMap(({ dataNode: dataOn }) => dataOn ?? []))].map((node) => ({
     node,
     subject: id,
-    elsewhere: isHibernated ? null : instances.filter((one) => one.isReady && one.dataOn !== node).length,
+    elsewhere: isHibernated ? null : instances.filter((one) => one.isReady && one.dataNode !== node).length,
   }));
 }
 

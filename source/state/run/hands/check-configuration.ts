@@ -15,7 +15,7 @@ import type { Observation, PendingConfirmation, Replacement, RunNode, RunState }
 import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { othersDown } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { listed } from '../../../domain/words.ts';
-import type { Via } from '../../../talosctl/reading.ts';
+import type { RequestOptions } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { CheckResult, HandlerOptions, StatusReporter } from '../hands.ts';
@@ -41,7 +41,7 @@ export interface ConfigurationChecks {
   /** Runs during the trial, to find out what has changed and whether the node is healthy. */
   readonly beforeKeep: ConfigurationCheck;
   /** Returns the paths that `beforeApply` found to be changed. */
-  readonly changedPlaces: (node: RunNode) => readonly string[];
+  readonly changedPaths: (node: RunNode) => readonly string[];
 }
 
 export type ConfigurationCheck = (
@@ -84,12 +84,12 @@ export function createConfigurationChecks(
   }
 
   /** The node validates in one mode only, because any other mode would end somebody else's trial. */
-  function validateOnNode({ address }: RunNode, via: Via): Promise<string | null> {
+  function validateOnNode({ address }: RunNode, via: RequestOptions): Promise<string | null> {
     return client.checkConfiguration(address, configurations.textFor(address) ?? '', via);
   }
 
   return {
-    changedPlaces: ({ address }) => places.get(address) ?? [],
+    changedPaths: ({ address }) => places.get(address) ?? [],
     async beforeApply(state, node, report, signal) {
       const task = taskAt(state.plan, state.at);
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
@@ -199,7 +199,7 @@ async function readDerived(
   { client }: HandlerOptions,
   types: readonly string[],
   { address }: RunNode,
-  via: Via,
+  via: RequestOptions,
 ): Promise<Derived | null> {
   const found = await client.readDerived(types, address, via);
   return 'problem' in found ? null : found;
@@ -210,7 +210,7 @@ async function changesSince(
   options: HandlerOptions,
   baseline: Baseline | undefined,
   node: RunNode,
-  via: Via,
+  via: RequestOptions,
 ): Promise<readonly string[] | null> {
   if (!baseline?.derived) return null;
   const now = await readDerived(options, baseline.types, node, via);

@@ -7,7 +7,7 @@ import { storageIn } from '../../../domain/run/storage-wait.ts';
 import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/trial.ts';
 import type { Action, RunNode, RunPlan, RunState } from '../../../domain/run/types.ts';
 import { manifestsLeft } from '../../../domain/upgrade-k8s/manifests.ts';
-import { runGate } from '../../../run-step/run-gate.ts';
+import { runGateCommand } from '../../../run-step/run-gate.ts';
 import { inGroups } from '../../batches.ts';
 import { selectNodes } from '../../selectors.ts';
 import { bundleName, collectBundle, encryptsBundles } from '../../support/support-bundle.ts';
@@ -74,10 +74,10 @@ async function collectSupport(
 export function createEffectHandlers(
   given: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
 ): EffectHandlers {
-  const options: HandlerOptions = { runGate, ...given };
+  const options: HandlerOptions = { runGate: runGateCommand, ...given };
   const planes = createControlPlanes(options);
   const watch = createPodWatch(options, planes);
-  const { beforeApply, beforeKeep, changedPlaces } = createConfigurationChecks(options, planes, watch);
+  const { beforeApply, beforeKeep, changedPaths: changedPlaces } = createConfigurationChecks(options, planes, watch);
   /** These actions have their own checks, because they do not take a node down. */
   const ownChecks: { readonly [Name in Action]?: ConfigurationCheck } = {
     apply: beforeApply,
@@ -117,7 +117,7 @@ export function createEffectHandlers(
       const digests = await digestsNow(run, node, signal);
       return digests && isTrialChanged(digests.replacement, digests.found);
     },
-    changedPlaces: (node) => changedPlaces(at(node)),
+    changedPaths: (node) => changedPlaces(at(node)),
     configurationFor: (node) => options.configurations.textFor(at(node).address),
     async observe(run, planned, signal) {
       const [state, node] = [now(run), at(planned)];

@@ -1,5 +1,5 @@
 import type { RunNode, RunPlan } from '../../../domain/run/types.ts';
-import type { GateEnd } from '../../../run-step/run-gate.ts';
+import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
 import { pause } from '../../pause.ts';
@@ -22,7 +22,7 @@ function formatLastOutputLine(output: string): string {
 }
 
 /** Returns null if the gate command passed. */
-function describeGateFailure(end: GateEnd): string | null {
+function describeGateFailure(end: GateResult): string | null {
   switch (end.kind) {
     case 'aborted':
       return notWanted;

@@ -6,7 +6,7 @@ import type { RunNode } from '../../../domain/run/types.ts';
 import { imageIn, type KubernetesUpgrade, withoutVariant, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { compareVersions } from '../../../domain/versions.ts';
-import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
+import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../hands.ts';
 
 const pullMs = 15 * 60_000;
@@ -41,7 +41,7 @@ export async function findImageUpgradeBlockers(
   if (!part) return [];
   const blockers = [...findKubeletBlockers(options, node, upgrade), ...stepBlockers(upgrade, all, node)];
   if (blockers.length > 0) return blockers;
-  const read = readDocuments(configurations.textFor(address) ?? '');
+  const read = parseConfigDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? imageIn(read.documents, part) : null;
   if (image === null) return [`the new image of ${part} is unknown`];
   report(`pulling ${image} on ${name}`);

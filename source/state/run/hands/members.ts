@@ -4,7 +4,7 @@ import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, type NodeRecord, roleOfNode } from '../../../domain/node.ts';
 import { findQuorumBlocker, isListNeeded } from '../../../domain/run/etcd.ts';
 import type { Before, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
-import type { Reading, Via } from '../../../talosctl/reading.ts';
+import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { answering } from '../../retries.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -76,7 +76,7 @@ export async function checkQuorumWithoutNode(
   const { members } = before.etcd;
   // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
   const isAlone = members?.length === 1 && members[0]?.address === node.address;
-  if (isAlone || !isListNeeded(state, node, before.etcd)) return { blocker: null, isHeard: true };
+  if (isAlone || !isListNeeded(state, node, before.etcd)) return { blocker: null, hasResponse: true };
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
@@ -88,7 +88,7 @@ export async function checkQuorumWithoutNode(
   const etcd = selectEtcd(withStatuses(cluster.getState(), statuses, [node.address]));
   return {
     blocker: findQuorumBlocker(state, node, { ...before, etcd }),
-    isHeard: statuses.size > 0 && etcd.members !== null,
+    hasResponse: statuses.size > 0 && etcd.members !== null,
   };
 }
 
@@ -137,7 +137,7 @@ export async function checkMemberRemoved(
   options: HandlerOptions,
   { address }: RunNode,
   before: Before | null,
-  via: Via,
+  via: RequestOptions,
 ): Promise<Extract<Member, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;
   const [source] = otherControlPlanes(options, address);
@@ -150,7 +150,11 @@ export async function checkMemberRemoved(
 }
 
 /** Returns the condition of a control plane's etcd member, as reported by itself and by the others. */
-export async function observeEtcdMember(options: HandlerOptions, record: NodeRecord | null, via: Via): Promise<Member> {
+export async function observeEtcdMember(
+  options: HandlerOptions,
+  record: NodeRecord | null,
+  via: RequestOptions,
+): Promise<Member> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;

@@ -6,7 +6,7 @@ import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
 import type { Before, Observation, RunNode, RunState, RunTask } from '../../../domain/run/types.ts';
-import type { Reading, Via } from '../../../talosctl/reading.ts';
+import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
 import type { HandlerOptions } from '../hands.ts';
 import { checkMemberRemoved, observeEtcdMember } from './members.ts';
@@ -19,7 +19,7 @@ const maxEndpointAttempts = 3;
 
 interface Answered {
   readonly reading: Reading<MachineStatus>;
-  readonly via: Via;
+  readonly via: RequestOptions;
 }
 
 /**
@@ -47,7 +47,7 @@ async function readStatusViaAnyEndpoint(
   return unsure;
 }
 
-const getProxyEndpoint = ({ address }: RunNode, { endpoint }: Via): Pick<Observation, 'through'> =>
+const getProxyEndpoint = ({ address }: RunNode, { endpoint }: RequestOptions): Pick<Observation, 'through'> =>
   toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 
 /** The digests are read only if the step applies a configuration. */

@@ -1,6 +1,6 @@
 import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
 import { describeProcessExit, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
-import type { WantedPart } from '../../../talosctl/tabs/parts.ts';
+import type { PartRequest } from '../../../talosctl/tabs/parts.ts';
 import type { HandlerOptions } from '../hands.ts';
 
 const readMs = 10_000;
@@ -10,7 +10,7 @@ type Options = Pick<HandlerOptions, 'client' | 'feed'>;
 /** Returns an empty list on error, because the data only serves to explain a failure. */
 async function readList<T>(
   { client, feed }: Options,
-  request: WantedPart,
+  request: PartRequest,
   address: string,
   signal: AbortSignal,
 ): Promise<readonly T[]> {

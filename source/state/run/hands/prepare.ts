@@ -4,7 +4,7 @@ import type { Pull, Survey } from '../../../domain/preflight/survey.ts';
 import type { RunNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
 import { singleName } from '../../../domain/snapshot-names.ts';
 import { counted } from '../../../domain/words.ts';
-import { fileNamePart } from '../../../text/file-words.ts';
+import { toFileNamePart } from '../../../text/file-words.ts';
 import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
@@ -66,7 +66,7 @@ async function takeSnapshot(options: HandlerOptions, state: RunState, signal: Ab
       problem: 'cannot take an etcd snapshot, because no control plane with a healthy member responds',
     };
   }
-  const names = [plan.clusterName, name].map(fileNamePart).join('-');
+  const names = [plan.clusterName, name].map(toFileNamePart).join('-');
   const owner = { name: names, key: options.cluster.getState().clusterKey };
   const file = path.join(options.snapshotsFolder, singleName(owner, options.now()));
   const { client } = options;

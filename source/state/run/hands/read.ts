@@ -17,7 +17,7 @@ const surveyMs = 180_000;
 /** Reads all survey data for a plan again. Returns an error message, or null on success. */
 export async function readSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
   const isRead = await within(surveyMs, signal, async () => {
-    await survey.readAnew();
+    await survey.readFresh();
     return done;
   });
   return isRead === null ? `reading what the plan needs timed out (${surveyMs / 1000} s)` : null;

@@ -25,7 +25,7 @@ import { nodeVersions } from './targets.ts';
 const getPlannedSteps = (screen: Screen, { plan }: KubernetesNow) =>
   kubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
-const optionsIn = ({ request, abilities, plan }: KubernetesNow) =>
+const optionsIn = ({ request, capabilities: abilities, plan }: KubernetesNow) =>
   listPowerOptions(request.task, abilities).filter(
     ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
   );

@@ -86,7 +86,7 @@ export function progressOf(state: RunState, patch: Partial<RunProgress> = {}): R
     startedAt,
     turns: state.nodes.map(() => ({ startedAt: null, endedAt: null })),
     step: null,
-    sightings: null,
+    milestones: null,
     trialEndsAt: null,
     activity: null,
     checks: [],

@@ -45,7 +45,7 @@ it.each<[string, string, string, number | undefined]>([
   const { damages } = stateOf(cephCluster({ checks: { [code]: summary } }));
   expect(damages).toMatchObject([{ gravity, message: `Ceph reports ${code}: ${summary}` }]);
   expect(damages[0]?.extent).toBe(extent);
-  expect(damages[0]?.isPressing === true).toBe(code === 'SLOW_OPS');
+  expect(damages[0]?.isUrgent === true).toBe(code === 'SLOW_OPS');
 });
 
 it('an unknown error, or a warning without details, is waited for', () => {
@@ -161,7 +161,7 @@ it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSI
   (code) => {
     const details = { [code]: { severity: 'HEALTH_ERR', message: 'bad' } };
     const { damages } = stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } }));
-    expect(damages).toMatchObject([{ gravity: 'notice', isPressing: true }]);
+    expect(damages).toMatchObject([{ gravity: 'notice', isUrgent: true }]);
   },
 );
 

@@ -204,7 +204,7 @@ describe('the replica of a detached volume', () => {
 
   it('needs attention if its disk is gone', () => {
     const { damages } = stateOf(installed, detached, longhornNode('intel', { diskReady: false }));
-    expect(damages).toMatchObject([{ gravity: 'notice', isPressing: true }]);
+    expect(damages).toMatchObject([{ gravity: 'notice', isUrgent: true }]);
   });
 
   it('is not good if its node was removed from Longhorn', () => {

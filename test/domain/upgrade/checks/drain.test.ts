@@ -49,7 +49,7 @@ it('blocks for each pod that may not be evicted from a node that talosctl drains
 });
 
 it('says what helps a pod with two budgets, which Kubernetes never evicts', () => {
-  const both = [{ node: 'intel', pod: 'default/web-1', budget: 'default/a and default/b', isForGood: true }];
+  const both = [{ node: 'intel', pod: 'default/web-1', budget: 'default/a and default/b', isIrreversible: true }];
   expect(check({ kubernetes: ok({ ...report, blocked: both }) }).findings[0]?.remedy).toBe(
     'delete all but one of these budgets: Kubernetes never evicts a pod with several',
   );

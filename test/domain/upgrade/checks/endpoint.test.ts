@@ -14,7 +14,7 @@ function check(rest: Partial<PlanInput>) {
   return endpointCheck(input, makeDraft(input));
 }
 const through = (...endpoints: readonly string[]) => ({ endpoints, endpoint: endpoints[0] ?? null });
-const addAnother = 'add another control plane as an endpoint: talosctl config endpoint ADDRESS…';
+const addEndpointRemedy = 'add another control plane as an endpoint: talosctl config endpoint ADDRESS…';
 
 it('passes where each node is reached through another one', () => {
   expect(check({})).toMatchObject({
@@ -29,7 +29,7 @@ it('blocks where a node is its own only endpoint, with the remedy', () => {
     'blocked',
     'blocked: the only endpoint for ryzen is the node itself, which goes down [192.168.1.101]',
   ]);
-  expect(result.findings[0]?.remedy).toBe(addAnother);
+  expect(result.findings[0]?.remedy).toBe(addEndpointRemedy);
 });
 
 it('does not block while another endpoint has not told its role: it may be the way', () => {

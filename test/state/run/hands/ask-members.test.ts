@@ -19,7 +19,7 @@ function ask(lab: HandsLab, task: RunTask = { kind: 'upgrade' }) {
 describe('the other etcd members', () => {
   it('are asked each on its own, through itself, and let a node go while they hold the quorum', async () => {
     const lab = await startHandsLab();
-    expect(await ask(lab)).toEqual({ blocker: null, isHeard: true });
+    expect(await ask(lab)).toEqual({ blocker: null, hasResponse: true });
     expect(lab.calls.map(({ text }) => text).sort()).toEqual([
       'etcd status -n 192.168.1.101 -e 192.168.1.101',
       `etcd status -n ${m1mac} -e ${m1mac}`,
@@ -33,7 +33,7 @@ describe('the other etcd members', () => {
     const startedAt = Date.now();
     expect(await ask(lab)).toEqual({
       blocker: 'm1mac is not responding, so etcd would have no quorum without intel: 1 of 3 members healthy, 2 needed',
-      isHeard: true,
+      hasResponse: true,
     });
     expect(Date.now() - startedAt).toBeLessThan(20_000);
   });
@@ -46,7 +46,7 @@ describe('the other etcd members', () => {
       return { ...state, etcdMembers: ok(own) };
     });
     const answer = await passUntil(lab.handlers.checkQuorum(run, nodeNamed(run, 'intel'), never));
-    expect(answer).toEqual({ blocker: null, isHeard: true });
+    expect(answer).toEqual({ blocker: null, hasResponse: true });
     expect(lab.calls).toEqual([]);
   });
 

@@ -6,7 +6,7 @@ import type { RunState } from '../../../../source/domain/run/types.ts';
 import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { createJournal } from '../../../../source/state/run/journal.ts';
 import { update } from '../../../../source/state/store.ts';
-import type { Call, CallResult } from '../../../../source/talosctl/runner.ts';
+import type { CallResult, RunnerCall } from '../../../../source/talosctl/runner.ts';
 import { snapshotFile } from '../../../helpers/etcd-snapshot.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandsLab, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
@@ -19,8 +19,8 @@ const content = snapshotFile();
 const saved = (file: string, bytes: number): CallResult =>
   answer({ stdout: `etcd snapshot saved to "${file}" (${bytes} bytes)\n` });
 
-const isSnapshot = ({ command }: Call): boolean => command[1] === 'snapshot';
-const isPull = ({ command }: Call): boolean => command[1] === 'pull';
+const isSnapshot = ({ command }: RunnerCall): boolean => command[1] === 'snapshot';
+const isPull = ({ command }: RunnerCall): boolean => command[1] === 'pull';
 
 /** talosctl as it writes a snapshot, which the practice cluster in this process does not. */
 function writesSnapshots(lab: HandsLab, data = content): void {
