@@ -1,7 +1,7 @@
-import { findingKinds } from '../../source/domain/finding-kinds.ts';
+import { findingRulesByName } from '../../source/domain/finding-kinds.ts';
 
 export function findingTable(): string {
-  const rows = Object.entries(findingKinds).map(([name, { health, beforeDown, afterStep, duringRun }]) => [
+  const rows = Object.entries(findingRulesByName).map(([name, { health, beforeDown, afterStep, duringRun }]) => [
     `\`${name}\``,
     health,
     beforeDown,

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../source/domain/own-keys.ts';
+import { formatKey } from '../../source/domain/own-keys.ts';
 import type { Binding } from '../../source/ui/core/screen.ts';
 import { getKeyGroups, groups } from '../../source/ui/help/key-words.ts';
 import { bindings } from '../../source/ui/keys/keymap.ts';
@@ -9,7 +9,7 @@ const complete: readonly string[] = ['everywhere', 'nodes', 'log'];
 const powerTitle = 'Reboot, shutdown, rollback, reset and apply';
 
 function keyRow({ keys, name, description }: Binding): string {
-  const labels = keys.map((key) => `\`${keyLabel(key)}\``).join(' ');
+  const labels = keys.map((key) => `\`${formatKey(key)}\``).join(' ');
   return `- ${labels}${name ? ` [${name}]` : ''}: ${description}`;
 }
 
@@ -25,7 +25,7 @@ export function keyReference(): string {
     );
     const shared = all
       .filter((binding) => listed.has(id(binding)))
-      .map(({ name, keys }) => `\`${keyLabel(keys[0] ?? '')}\` ${name}`);
+      .map(({ name, keys }) => `\`${formatKey(keys[0] ?? '')}\` ${name}`);
     const own = all.filter((binding) => !listed.has(id(binding)) && listed.add(id(binding)));
     const title = group === 'power' ? powerTitle : `${group[0]?.toUpperCase()}${group.slice(1)}`;
     const also = shared.length === 0 ? [] : [`- as above: ${[...new Set(shared)].join(', ')}`];

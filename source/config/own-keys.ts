@@ -1,4 +1,4 @@
-import { type OwnKeys, withOwnKeys } from '../domain/own-keys.ts';
+import { type CustomKeysByAction, withCustomKeys } from '../domain/own-keys.ts';
 import { keyTable } from './key-table.ts';
 
 const parseSpaceSeparated = (text = ''): readonly string[] =>
@@ -21,13 +21,13 @@ export const rebindableActionNames = [...new Set(defaultBindings.flatMap(({ name
 const reservedExitKeys: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 
 /** Maps each action to the others that share one of its keys on the same screen. Null stands for a fixed key. */
-function findKeyConflicts(customKeys: OwnKeys): ReadonlyMap<string, ReadonlySet<string | null>> {
+function findKeyConflicts(customKeys: CustomKeysByAction): ReadonlyMap<string, ReadonlySet<string | null>> {
   const owners = new Map<string, string | null>();
   const found = new Map<string, Set<string | null>>();
   const addConflict = (name: string | null, other: string | null): void => {
     if (name !== null) found.set(name, (found.get(name) ?? new Set()).add(other));
   };
-  for (const { name = null, keys, focus } of withOwnKeys(defaultBindings, customKeys)) {
+  for (const { name = null, keys, focus } of withCustomKeys(defaultBindings, customKeys)) {
     for (const at of keys.flatMap((key) => focus.map((focusName) => `${focusName} ${key}`))) {
       const other = owners.get(at);
       if (other !== undefined && other !== name) {
@@ -41,7 +41,7 @@ function findKeyConflicts(customKeys: OwnKeys): ReadonlyMap<string, ReadonlySet<
 }
 
 /** Returns an [action, message] pair for each custom key that cannot be used. */
-export function listCustomKeyErrors(customKeys: OwnKeys): readonly (readonly [string, string])[] {
+export function listCustomKeyErrors(customKeys: CustomKeysByAction): readonly (readonly [string, string])[] {
   const others = findKeyConflicts(customKeys);
   return Object.entries(customKeys).flatMap(([name, key]) => {
     const found = `found "${key}", which`;

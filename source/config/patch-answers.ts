@@ -1,7 +1,7 @@
 import { mkdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
-import type { PatchAnswers } from '../domain/drift/assignment.ts';
+import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { withJsonKey } from './json.ts';
 import { type ConfigFile, findConfigFile } from './load.ts';
@@ -11,9 +11,9 @@ import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
 export interface PatchAnswerStore {
-  read(folder: string): Promise<PatchAnswers>;
+  read(folder: string): Promise<NodesByPatch>;
   /** Returns the path of config.json. @throws AppError if that file is invalid, or a file system error */
-  keep(folder: string, answers: PatchAnswers): Promise<string>;
+  keep(folder: string, answers: NodesByPatch): Promise<string>;
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */

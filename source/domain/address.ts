@@ -1,4 +1,4 @@
-const plain = /^[a-z0-9.-]+$/;
+const normalizedHostPattern = /^[a-z0-9.-]+$/;
 
 /**
  * Returns the host as Go prints it in errors ("dial tcp HOST:PORT"): without scheme, port or brackets, and with IPv6 in
@@ -6,7 +6,7 @@ const plain = /^[a-z0-9.-]+$/;
  */
 export function toCanonicalHost(text: string): string {
   // Most hosts are already in this form, and large clusters call this thousands of times.
-  if (plain.test(text)) return text;
+  if (normalizedHostPattern.test(text)) return text;
   const bare = text.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '');
   const bracketed = /^\[([^\]]+)\]/.exec(bare)?.[1];
   const isBareIpv6 = bracketed === undefined && bare.split(':').length > 2;
@@ -19,15 +19,15 @@ function compressIpv6(ipv6: string): string {
   return URL.canParse(url) ? new URL(url).hostname.slice(1, -1) : ipv6.toLowerCase();
 }
 
-export function isAddress(host: string): boolean {
+export function isIpAddress(host: string): boolean {
   return host.includes(':') || /^\d{1,3}(\.\d{1,3}){3}$/.test(host);
 }
 
 /** Returns true if both may name one machine, like "lab-4" and "Lab-4.home.lan". IP addresses must be equal. */
-export function isAlike(one: string, other: string): boolean {
+export function isSameHostName(one: string, other: string): boolean {
   const [a, b] = [one, other].map((name) => toCanonicalHost(name).replace(/\.$/, ''));
   if (!a || !b || a === b) return a === b;
-  if (isAddress(a) || isAddress(b)) return false;
+  if (isIpAddress(a) || isIpAddress(b)) return false;
   return a.startsWith(`${b}.`) || b.startsWith(`${a}.`);
 }
 

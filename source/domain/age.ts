@@ -6,15 +6,15 @@ import { dayMs, formatWholeUnit, hourMs, minuteMs } from './duration.ts';
  */
 
 /** Data that is older than this is shown as late. */
-const lateAfter = 90_000;
+const maxFreshAgeMs = 90_000;
 
 /** The clock only advances in steps of this size, so events can be up to this far ahead of it. */
-const clockStep = minuteMs;
+const clockResolutionMs = minuteMs;
 
 /** Talos did not exist before 2018, so an earlier boot time means an unset clock (boards without an RTC). */
-const earliestBoot = Date.UTC(2018, 0, 1);
+const earliestBootTimeMs = Date.UTC(2018, 0, 1);
 
-const lateSteps: readonly (readonly [number, string])[] = [
+const staleAgeLabels: readonly (readonly [number, string])[] = [
   [12 * hourMs, '12 h'],
   [5 * hourMs, '5 h'],
   [2 * hourMs, '2 h'],
@@ -22,15 +22,15 @@ const lateSteps: readonly (readonly [number, string])[] = [
   [30 * minuteMs, '30 min'],
   [10 * minuteMs, '10 min'],
   [5 * minuteMs, '5 min'],
-  [lateAfter, '2 min'],
+  [maxFreshAgeMs, '2 min'],
 ];
 
 /** Returns the age of late data ("2 min", "5 min" … "12 h", "1 d"), or null if the data is not late. */
-export function lateness(answeredAt: number | null, now: number): string | null {
-  if (answeredAt === null || now - answeredAt <= lateAfter) return null;
+export function formatStaleAge(answeredAt: number | null, now: number): string | null {
+  if (answeredAt === null || now - answeredAt <= maxFreshAgeMs) return null;
   const age = now - answeredAt;
   if (age >= dayMs) return formatWholeUnit(age);
-  return lateSteps.find(([minAgeMs]) => age >= minAgeMs)?.[1] ?? null;
+  return staleAgeLabels.find(([minAgeMs]) => age >= minAgeMs)?.[1] ?? null;
 }
 
 /** Returns ms since the epoch, or null for a missing time and for Go's year 1, which means "never". */
@@ -40,40 +40,40 @@ export function parseTimestamp(text: string | null | undefined): number | null {
 }
 
 /** Returns null if there is no boot marker, or if the node's clock was not yet set. */
-export function bootTime(bootMarker: string | null): number | null {
+export function parseBootTime(bootMarker: string | null): number | null {
   const at = bootMarker === null ? Number.NaN : Date.parse(bootMarker);
-  return at >= earliestBoot ? at : null;
+  return at >= earliestBootTimeMs ? at : null;
 }
 
 /** Returns "<10 min", "10 min" … "50 min", "5 h" or "2 d", or null if the boot time is in the future. */
-export function uptime(bootedAt: number | null, now: number): string | null {
-  if (bootedAt === null || bootedAt > now + clockStep) return null;
+export function formatUptime(bootedAt: number | null, now: number): string | null {
+  if (bootedAt === null || bootedAt > now + clockResolutionMs) return null;
   const up = now - bootedAt;
   if (up >= hourMs) return formatWholeUnit(up);
   return up < 10 * minuteMs ? '<10 min' : `${Math.floor(up / (10 * minuteMs)) * 10} min`;
 }
 
 /** A certificate that is valid for longer than this is not mentioned. */
-const soonDays = 30;
+const expiryWarningDays = 30;
 
 /** Returns text such as "expires in 3 days", or null if the expiry is far off or unknown. */
-export function expiryText(notAfter: number | null, now: number): string | null {
+export function describeExpiry(notAfter: number | null, now: number): string | null {
   if (notAfter === null) return null;
   const days = Math.floor((notAfter - now) / dayMs);
-  if (days >= soonDays) return null;
+  if (days >= expiryWarningDays) return null;
   if (notAfter <= now) return 'has expired';
   if (days === 0) return 'expires today';
   return `expires in ${days} day${days === 1 ? '' : 's'}`;
 }
 
 /** Returns text such as "certificate expires today", or null if the expiry is far off or unknown. */
-export function certificateText(notAfter: number | null, now: number): string | null {
-  const expiry = expiryText(notAfter, now);
+export function describeCertificateExpiry(notAfter: number | null, now: number): string | null {
+  const expiry = describeExpiry(notAfter, now);
   return expiry && `certificate ${expiry}`;
 }
 
 /** Returns "364 days", "1 day", "today" or "expired", or "–" if the expiry is unknown. */
-export function validityText(notAfter: number | null, now: number): string {
+export function formatRemainingValidity(notAfter: number | null, now: number): string {
   if (notAfter === null) return '–';
   if (notAfter <= now) return 'expired';
   const days = Math.floor((notAfter - now) / dayMs);
@@ -84,7 +84,7 @@ export function validityText(notAfter: number | null, now: number): string {
 const roundedMinuteSteps = [1, 2, 5, 10, 20, 30];
 
 /** Returns "<1 min", "5 min", "3 h" or "2 d", or "–" if the time is unknown. */
-export function timeSince(at: number | null, now: number): string {
+export function formatTimeSince(at: number | null, now: number): string {
   if (at === null) return '–';
   const age = now - at;
   if (age < minuteMs) return '<1 min';

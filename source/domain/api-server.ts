@@ -1,10 +1,10 @@
 import type { EtcdSummary } from './etcd.ts';
-import { lastValue } from './loaded.ts';
-import { type ApiServerProblem, type NodeRecord, roleOfNode } from './node.ts';
+import { getLastValue } from './loaded.ts';
+import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
 
 /** Returns null while the machine is starting or going down, because its stage already explains that. */
 export const getApiServerProblem = ({ apiServer, facts }: NodeRecord): ApiServerProblem | null =>
-  (lastValue(facts.machineStatus)?.stage === 'running' && apiServer) || null;
+  (getLastValue(facts.machineStatus)?.stage === 'running' && apiServer) || null;
 
 /** Returns a summary and details, e.g. "API server restarting" and "exit code 255". */
 export function describeApiServerProblem(problem: ApiServerProblem): readonly [short: string, details: string | null] {
@@ -20,11 +20,11 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
   return [short, problem.exitCode === null ? null : `exit code ${problem.exitCode}`];
 }
 
-export const noApiServer = 'the Kubernetes API is down: no API server is serving';
+export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 
 /** Returns true if all API servers are known not to serve. A restarting one may serve between restarts. */
-export function isApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {
-  const problems = nodes.filter((node) => roleOfNode(node) === 'controlplane').map(getApiServerProblem);
+export function isKubernetesApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {
+  const problems = nodes.filter((node) => getNodeRole(node) === 'controlplane').map(getApiServerProblem);
   // With `--nodes`, there may be control planes that are not in the list.
   if (memberCount === null || problems.length < memberCount) return false;
   return problems.every((one) => one?.kind === 'stopped' || one?.kind === 'not serving');

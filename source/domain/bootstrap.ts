@@ -1,37 +1,39 @@
 import { talosctlLine } from './command-line.ts';
-import { lastValue } from './loaded.ts';
-import { type NodeRecord, roleOfNode, type Service } from './node.ts';
+import { getLastValue } from './loaded.ts';
+import { getNodeRole, type NodeRecord, type TalosService } from './node.ts';
 
 /** This describes a new cluster, but also applies briefly while a whole cluster boots. */
 export const awaitingBootstrapMessage =
   'etcd has not started on any control plane: a new cluster waits for `talosctl bootstrap`';
 
-export const bootstrapHint = (): string =>
+export const formatBootstrapHint = (): string =>
   `for a new cluster, once, on one control plane: ${talosctlLine('bootstrap', '-n', 'ADDRESS')}`;
 
-export const getEtcdService = ({ facts }: NodeRecord): Service | undefined =>
-  lastValue(facts.services)?.find(({ id }) => id === 'etcd');
+export const getEtcdService = ({ facts }: NodeRecord): TalosService | undefined =>
+  getLastValue(facts.services)?.find(({ id }) => id === 'etcd');
 
 /** Returns false if the services have not been read or do not include etcd. */
-export const isEtcdOff = (node: NodeRecord): boolean => (getEtcdService(node)?.state ?? 'Running') !== 'Running';
+export const isEtcdNotRunning = (node: NodeRecord): boolean => (getEtcdService(node)?.state ?? 'Running') !== 'Running';
 
 /** Without data, etcd tries to join others for 30 minutes (`EtcdJoinTimeout`) and then fails. A bootstrap is still accepted. */
-export const hasGivenUpJoining = ({ state, message }: Service): boolean =>
+export const hasGivenUpJoining = ({ state, message }: TalosService): boolean =>
   state === 'Failed' && message.includes('failed to build initial etcd cluster');
 
 /** Checks whether etcd seems to wait for a bootstrap or to join. `Preparing` also covers its image pull. */
-export function awaitsData(node: NodeRecord): boolean {
+export function isEtcdWaitingToJoin(node: NodeRecord): boolean {
   const service = getEtcdService(node);
   return service !== undefined && (service.state === 'Preparing' || hasGivenUpJoining(service));
 }
 
 /** Returns true if etcd has not run on the node since this program started watching. */
 export function hasNoEtcdYet(node: NodeRecord): boolean {
-  return node.contact.state === 'answering' && awaitsData(node) && lastValue(node.facts.etcdStatus) === null;
+  return (
+    node.contact.state === 'answering' && isEtcdWaitingToJoin(node) && getLastValue(node.facts.etcdStatus) === null
+  );
 }
 
 /** Returns true if all control planes respond and none of them has started etcd. */
-export function awaitsBootstrap(nodes: readonly NodeRecord[]): boolean {
-  const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
+export function isAwaitingBootstrap(nodes: readonly NodeRecord[]): boolean {
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   return controlPlanes.length > 0 && controlPlanes.every(hasNoEtcdYet);
 }

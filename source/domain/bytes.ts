@@ -1,18 +1,18 @@
-const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB'];
 
 /** Formats a size as talosctl does, with one decimal below ten: "59 MB", "2.1 GB". */
-export function bytesText(bytes: number): string {
-  const power = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
+export function formatBytes(bytes: number): string {
+  const power = bytes < 1000 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log10(bytes) / 3));
   const size = bytes / 1000 ** power;
   // Round up to the next unit: 999 600 bytes is 1.0 MB.
-  if (size >= 999.5 && power < units.length - 1) return `1.0 ${units[power + 1]}`;
-  return `${size < 9.95 && power > 0 ? size.toFixed(1) : Math.round(size)} ${units[power]}`;
+  if (size >= 999.5 && power < byteUnits.length - 1) return `1.0 ${byteUnits[power + 1]}`;
+  return `${size < 9.95 && power > 0 ? size.toFixed(1) : Math.round(size)} ${byteUnits[power]}`;
 }
 
-const gibibyte = 1024 ** 3;
+const bytesPerGibibyte = 1024 ** 3;
 
 /** Formats a memory size, e.g. "7.6 GiB". Memory is sold and shown in powers of two. */
-export function gibibytesText(bytes: number): string {
-  const size = bytes / gibibyte;
+export function formatGibibytes(bytes: number): string {
+  const size = bytes / bytesPerGibibyte;
   return `${size < 10 && !Number.isInteger(size) ? size.toFixed(1) : Math.round(size)} GiB`;
 }

@@ -1,4 +1,4 @@
-import { isAddress, toCanonicalHost } from './address.ts';
+import { isIpAddress, toCanonicalHost } from './address.ts';
 
 /** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
 export interface AddressHints {
@@ -12,7 +12,7 @@ export interface AddressHints {
 
 /** Splits IPv4 into bytes and IPv6 into 16-bit groups, most significant first. A host name gives null. */
 function splitAddressGroups(host: string): readonly string[] | null {
-  if (!isAddress(host)) return null;
+  if (!isIpAddress(host)) return null;
   if (!host.includes(':')) return host.split('.');
   const [head = '', tail] = host.split('::');
   const first = head === '' ? [] : head.split(':');
@@ -22,13 +22,13 @@ function splitAddressGroups(host: string): readonly string[] | null {
 }
 
 /** Returns 2 for the same network (/24 or /64), 1 for the same site (/16 or /48), and otherwise 0. */
-export function nearness(a: string, b: string): 0 | 1 | 2 {
+export function getAddressProximity(a: string, b: string): 0 | 1 | 2 {
   return getGroupProximity(splitAddressGroups(a), splitAddressGroups(b));
 }
 
-type Groups = ReturnType<typeof splitAddressGroups>;
+type AddressGroups = ReturnType<typeof splitAddressGroups>;
 
-function getGroupProximity(one: Groups, other: Groups): 0 | 1 | 2 {
+function getGroupProximity(one: AddressGroups, other: AddressGroups): 0 | 1 | 2 {
   if (!one || !other || one.length !== other.length) return 0;
   const common = one.findIndex((group, index) => group !== other[index]);
   const length = common < 0 ? one.length : common;

@@ -1,16 +1,16 @@
 import { dayMs, hourMs, minuteMs } from './duration.ts';
-import type { Nodes } from './inventory.ts';
-import { lastValue } from './loaded.ts';
+import type { NodeInventory } from './inventory.ts';
+import { getLastValue } from './loaded.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Talos updates its CPU statistics every 30 s, and responses take time, so ignore smaller differences. */
 const minClockSkewMs = 2 * minuteMs;
 /** With at least this many nodes, trust the majority: this computer's clock may be the wrong one. */
-const majorityFrom = 3;
+const minNodesForMajority = 3;
 
 /** Returns how far the node's clock was ahead of ours in its last CPU sample, or null if unknown. */
-function aheadMs({ facts: { cpu } }: NodeRecord): number | null {
-  const writtenAt = lastValue(cpu)?.writtenAt ?? null;
+function getClockLeadMs({ facts: { cpu } }: NodeRecord): number | null {
+  const writtenAt = getLastValue(cpu)?.writtenAt ?? null;
   return cpu.status === 'ok' && writtenAt !== null ? writtenAt - cpu.at : null;
 }
 
@@ -18,23 +18,23 @@ function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0;
 }
 
-function getClockSkewMs(node: NodeRecord, usual: number): number {
-  const ahead = aheadMs(node);
+function getClockSkewMs(node: NodeRecord, baselineMs: number): number {
+  const ahead = getClockLeadMs(node);
   if (ahead === null) return node.clockDifferenceMs;
-  const difference = ahead - usual;
+  const difference = ahead - baselineMs;
   if (Math.abs(difference) < minClockSkewMs) return 0;
   // Small changes are timing noise. Reusing the old value avoids creating a new node object.
-  const isAsBefore = Math.abs(difference - node.clockDifferenceMs) < minuteMs;
-  return isAsBefore ? node.clockDifferenceMs : difference;
+  const isUnchanged = Math.abs(difference - node.clockDifferenceMs) < minuteMs;
+  return isUnchanged ? node.clockDifferenceMs : difference;
 }
 
 /** Sets `clockDifferenceMs` on each node, and reuses the objects that do not change. */
-export function withClocks(nodes: Nodes): Nodes {
+export function withClockSkew(nodes: NodeInventory): NodeInventory {
   const records = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);
-  const known = records.map(aheadMs).filter((ahead) => ahead !== null);
-  const usual = known.length < majorityFrom ? 0 : median(known);
+  const known = records.map(getClockLeadMs).filter((ahead) => ahead !== null);
+  const baselineMs = known.length < minNodesForMajority ? 0 : median(known);
   const changed = records
-    .map((node) => ({ ...node, clockDifferenceMs: getClockSkewMs(node, usual) }))
+    .map((node) => ({ ...node, clockDifferenceMs: getClockSkewMs(node, baselineMs) }))
     .filter((node) => node.clockDifferenceMs !== nodes.byId[node.address]?.clockDifferenceMs);
   if (changed.length === 0) return nodes;
   const byId = Object.fromEntries(changed.map((node) => [node.address, node]));
@@ -42,7 +42,7 @@ export function withClocks(nodes: Nodes): Nodes {
 }
 
 /** Returns a text such as "2 h behind", or null if the node's clock is correct or unknown. */
-export function clockOffset({ clockDifferenceMs }: NodeRecord): string | null {
+export function describeClockSkew({ clockDifferenceMs }: NodeRecord): string | null {
   if (clockDifferenceMs === 0) return null;
   const size = Math.abs(clockDifferenceMs);
   const [unit, name] = size >= dayMs ? [dayMs, 'd'] : size >= hourMs ? [hourMs, 'h'] : [minuteMs, 'min'];

@@ -1,31 +1,31 @@
 /** Turns the arguments of a program into a line that users can paste into a shell. */
-export interface CommandLines {
+export interface CommandFormatters {
   talosctl(args: readonly string[]): string;
   talosTui(args: readonly string[]): string;
   kubectl(args: readonly string[]): string;
 }
 
-const plain: CommandLines = {
+const defaultFormatters: CommandFormatters = {
   talosctl: (args) => ['talosctl', ...args].join(' '),
   talosTui: (args) => ['talos-tui', ...args].join(' '),
   kubectl: (args) => ['kubectl', ...args].join(' '),
 };
 
-let lines = plain;
+let activeFormatters = defaultFormatters;
 
 /** Makes later commands target the open cluster (program/shown-command.ts). Only one is open at a time. */
-export function setCommandLines(ofCluster: CommandLines | null): void {
-  lines = ofCluster ?? plain;
+export function setCommandFormatters(formatters: CommandFormatters | null): void {
+  activeFormatters = formatters ?? defaultFormatters;
 }
 
 /**
  * Formats a quoted talosctl command with the flags needed to reach the open cluster. Do not call it in a module-level
  * constant, because no cluster is open at that time.
  */
-export const talosctlLine = (...args: readonly string[]): string => lines.talosctl(args);
+export const talosctlLine = (...args: readonly string[]): string => activeFormatters.talosctl(args);
 
 /** Formats a talos-tui command for the open cluster, like `talosctlLine`. */
-export const talosTuiLine = (...args: readonly string[]): string => lines.talosTui(args);
+export const talosTuiLine = (...args: readonly string[]): string => activeFormatters.talosTui(args);
 
 /** Formats a kubectl command for the open cluster, so that it does not use the current context. */
-export const kubectlLine = (...args: readonly string[]): string => lines.kubectl(args);
+export const kubectlLine = (...args: readonly string[]): string => activeFormatters.kubectl(args);

@@ -1,5 +1,5 @@
 import type { FileSystem } from './file-systems.ts';
-import { isContainer, type NodeRecord } from './node.ts';
+import { isContainerNode, type NodeRecord } from './node.ts';
 import { compareNames } from './order.ts';
 
 export interface Disk {
@@ -114,23 +114,23 @@ function toDiskVolume(partition: Partition, { volumes, fileSystems }: DiskReadin
 }
 
 /** Loop devices hold parts of Talos itself, so leave them out. */
-const isLoop = ({ id }: Disk): boolean => /^loop\d+$/.test(id);
+const isLoopDevice = ({ id }: Disk): boolean => /^loop\d+$/.test(id);
 
 /** Sort by length first, so that sdaa comes after sdz. */
-const counted = (id: string): string =>
+const toDiskSortKey = (id: string): string =>
   id.replace(/^([hsv]d|xvd)([a-z]+)$/, (_, kind: string, letters: string) => kind + letters.length + letters);
 
 /**
  * Lists every disk with its volumes, in kernel order. Unlocked encrypted volumes are omitted, although the kernel also
  * shows them as disks.
  */
-export function viewDisks(readings: DiskReadings): readonly DiskView[] {
+export function buildDiskViews(readings: DiskReadings): readonly DiskView[] {
   const { disks, systemDisk, partitions, volumes } = readings;
   const isInner = ({ path }: Disk): boolean =>
     volumes?.some((volume) => volume.device === path && volume.path !== path) === true;
   return disks
-    .filter((disk) => !isLoop(disk) && !isInner(disk))
-    .toSorted((a, b) => compareNames(counted(a.id), counted(b.id)))
+    .filter((disk) => !isLoopDevice(disk) && !isInner(disk))
+    .toSorted((a, b) => compareNames(toDiskSortKey(a.id), toDiskSortKey(b.id)))
     .map((disk) => {
       const own = partitions
         ?.filter(({ path, parent }) => (parent ?? path) === disk.path)
@@ -148,19 +148,20 @@ export function viewDisks(readings: DiskReadings): readonly DiskView[] {
 }
 
 /** Returns null if the disk has no partitions or its size is unknown. */
-export function unpartitioned({ path, bytes, volumes }: DiskView): number | null {
+export function getUnpartitionedBytes({ path, bytes, volumes }: DiskView): number | null {
   const partitions = volumes?.filter((volume) => volume.path !== path) ?? [];
   if (bytes === null || partitions.length === 0) return null;
   return Math.max(0, bytes - partitions.reduce((sum, one) => sum + (one.bytes ?? 0), 0));
 }
 
 /** One or both image caches may be missing (internal/app/machined/pkg/controllers/cri/image_cache_config.go). */
-const mayBeMissing = /^IMAGECACHE-/;
+const optionalVolumePattern = /^IMAGECACHE-/;
 
-export function isTroubled({ name, phase, error }: VolumeStatus): boolean {
+export function hasVolumeProblem({ name, phase, error }: VolumeStatus): boolean {
   if (error !== null) return true;
-  return phase !== 'ready' && !(phase === 'missing' && mayBeMissing.test(name));
+  return phase !== 'ready' && !(phase === 'missing' && optionalVolumePattern.test(name));
 }
 
 /** A container has no disk of its own, so Talos waits for META forever. */
-export const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean => name === 'META' && isContainer(node);
+export const isContainerMetaVolume = (node: NodeRecord, { name }: VolumeStatus): boolean =>
+  name === 'META' && isContainerNode(node);

@@ -5,7 +5,7 @@ export const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
 /** Returns e.g. "41 s", "2 min 41 s", "5 min" or "1 h 2 min". */
-export function durationText(ms: number): string {
+export function formatDuration(ms: number): string {
   const whole = Math.max(0, Math.round(ms / secondMs)) * secondMs;
   if (whole < minuteMs) return `${whole / secondMs} s`;
   const [big, bigUnit, small, smallUnit] =
@@ -15,26 +15,29 @@ export function durationText(ms: number): string {
 }
 
 /** Uses coarse steps so that the text rarely changes, e.g. "<10 s", "20 s", "3 min" or "2 h". */
-export function coarseDuration(ms: number): string {
+export function formatCoarseDuration(ms: number): string {
   if (ms < 10 * secondMs) return '<10 s';
   if (ms < minuteMs) return `${Math.floor(ms / (10 * secondMs)) * 10} s`;
   return ms < hourMs ? `${Math.floor(ms / minuteMs)} min` : `${Math.floor(ms / hourMs)} h`;
 }
 
 /** A real API server is down for about 50 s, and each new image must then run for 30 to 120 s. */
-const usualTimes = { reboot: '1 to 5 min', image: '1 to 3 min', setting: 'a few seconds' } as const;
+const typicalDurationLabels = { reboot: '1 to 5 min', image: '1 to 3 min', setting: 'a few seconds' } as const;
 
 /** Describes how long a node takes from confirmation to verdict, based on this run's finished nodes, if any. */
-export function usualTime(durationsMs: readonly number[], work: keyof typeof usualTimes = 'reboot'): string {
-  if (durationsMs.length === 0) return `usually ${usualTimes[work]}`;
-  const [shortest, longest] = [Math.min(...durationsMs), Math.max(...durationsMs)].map(durationText);
+export function describeTypicalDuration(
+  durationsMs: readonly number[],
+  work: keyof typeof typicalDurationLabels = 'reboot',
+): string {
+  if (durationsMs.length === 0) return `usually ${typicalDurationLabels[work]}`;
+  const [shortest, longest] = [Math.min(...durationsMs), Math.max(...durationsMs)].map(formatDuration);
   if (durationsMs.length === 1) return `the last node took ${shortest}`;
   return shortest === longest ? `earlier nodes took ${shortest} each` : `earlier nodes took ${shortest} to ${longest}`;
 }
 
 /** Describes a node that is down. `respondedAt` is in epoch milliseconds, or null if it never responded. */
-export function describeLastSeen(answeredAt: number | null, now: number, isBackSoon: boolean): string {
-  const seen = answeredAt === null ? 'not seen yet' : `last seen ${coarseDuration(now - answeredAt)} ago`;
+export function describeLastSeen(respondedAt: number | null, now: number, isBackSoon: boolean): string {
+  const seen = respondedAt === null ? 'not seen yet' : `last seen ${formatCoarseDuration(now - respondedAt)} ago`;
   return isBackSoon ? `${seen} · usually back after 1–5 min` : seen;
 }
 
@@ -45,15 +48,15 @@ export function formatWholeUnit(ms: number): string {
 }
 
 /** Returns e.g. "2 minutes" or "90 seconds". */
-export function trialText(seconds: number): string {
+export function formatTrialDuration(seconds: number): string {
   if (seconds % 60 !== 0) return `${seconds} seconds`;
   return seconds === 60 ? 'a minute' : `${seconds / 60} minutes`;
 }
 
-export const farText = (milliseconds: number): string =>
+export const formatClockOffset = (milliseconds: number): string =>
   milliseconds < 1000 ? `${Math.round(milliseconds)} ms` : `${(milliseconds / 1000).toFixed(1)} s`;
 
-export function spanText(seconds: number): string {
+export function formatTimeSpan(seconds: number): string {
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 }

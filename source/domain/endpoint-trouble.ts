@@ -4,19 +4,27 @@ import type { Failure, FailureKind } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
 /** After these failures, another endpoint may work. An expired certificate, in contrast, affects them all. */
-const ofOneKinds: readonly FailureKind[] = ['no-route', 'refused', 'timeout', 'name', 'unavailable', 'certificate'];
+const perEndpointFailureKinds: readonly FailureKind[] = [
+  'no-route',
+  'refused',
+  'timeout',
+  'name',
+  'unavailable',
+  'certificate',
+];
 
-const kubernetesPort = /:6443\/*$/;
+const kubernetesPortPattern = /:6443\/*$/;
 /**
  * A load balancer forwards calls to a control plane, which may not be able to reach the balancer's address as a node.
  */
-const nameThem = (): string =>
+const setNodesHint = (): string =>
   `check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently \`${talosctlLine('config', 'node', 'ADDRESS…')}\``;
-const checkIt = (): string =>
+const checkEndpointHint = (): string =>
   `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
 
 /** Returns false for an endpoint that is used as a node only because no node was named. */
-const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean => sources.some((source) => source !== 'endpoint');
+const isExplicitNode = ({ sources }: Pick<NodeRecord, 'sources'>): boolean =>
+  sources.some((source) => source !== 'endpoint');
 
 /**
  * Builds the failure to show if no endpoint works, from the first endpoint's `failure`. `tried` lists the configured
@@ -28,31 +36,31 @@ export function explainEndpointFailure(
   nodes: readonly Pick<NodeRecord, 'sources'>[],
 ): Failure {
   const { kind, message, hint } = failure;
-  if (tried.length === 0 || !ofOneKinds.includes(kind)) return failure;
-  const kubernetes = tried.find((endpoint) => kubernetesPort.test(endpoint));
+  if (tried.length === 0 || !perEndpointFailureKinds.includes(kind)) return failure;
+  const kubernetes = tried.find((endpoint) => kubernetesPortPattern.test(endpoint));
   if (kubernetes !== undefined) {
-    const what = `endpoint ${kubernetes} is the Kubernetes API, not the Talos API: ${message}`;
-    return { kind, message: what, hint: `set it to ${toCanonicalHost(kubernetes)}, without a port: Talos uses 50000` };
+    const text = `endpoint ${kubernetes} is the Kubernetes API, not the Talos API: ${message}`;
+    return { kind, message: text, hint: `set it to ${toCanonicalHost(kubernetes)}, without a port: Talos uses 50000` };
   }
-  const who =
+  const summary =
     tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
-  if (!nodes.some(isNamed)) {
-    return { kind, message: `${who}, and no nodes are set: ${message}`, hint: nameThem() };
+  if (!nodes.some(isExplicitNode)) {
+    return { kind, message: `${summary}, and no nodes are set: ${message}`, hint: setNodesHint() };
   }
-  return { kind, message: `${who}: ${message}`, hint: hint ?? checkIt() };
+  return { kind, message: `${summary}: ${message}`, hint: hint ?? checkEndpointHint() };
 }
 
 /**
  * Returns a node's failure while no endpoint works. Only an explicitly named node that is also an endpoint has failed
  * itself. The state of all other nodes is unknown.
  */
-export function failureBehind(
+export function attributeNodeFailure(
   { trouble, endpoints }: { readonly trouble: Failure | null; readonly endpoints: readonly string[] },
   node: Pick<NodeRecord, 'address' | 'sources'>,
   failure: Failure,
 ): Failure {
-  if (!trouble || !ofOneKinds.includes(failure.kind)) return failure;
+  if (!trouble || !perEndpointFailureKinds.includes(failure.kind)) return failure;
   const isEndpoint = endpoints.some((endpoint) => toCanonicalHost(endpoint) === toCanonicalHost(node.address));
-  if (isEndpoint && isNamed(node)) return failure;
+  if (isEndpoint && isExplicitNode(node)) return failure;
   return { ...trouble, kind: 'endpoint' };
 }

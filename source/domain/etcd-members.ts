@@ -1,14 +1,14 @@
 import { toCanonicalHost } from './address.ts';
-import { awaitsData, getEtcdService, hasNoEtcdYet } from './bootstrap.ts';
-import { type EtcdMember, type EtcdSummary, findEtcdMemberId, freshStatus, memberName } from './etcd.ts';
-import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
-import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
+import { getEtcdService, hasNoEtcdYet, isEtcdWaitingToJoin } from './bootstrap.ts';
+import { type EtcdMember, type EtcdSummary, findEtcdMemberId, getEtcdMemberName, getFreshEtcdStatus } from './etcd.ts';
+import { getLastValue, isNotAllowed, type Loaded } from './loaded.ts';
+import { type EtcdAlarm, type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from './node.ts';
 
 /** `not known` means that there is no evidence either way, or that the view of etcd is incomplete. */
 export type EtcdMemberHealth = 'healthy' | 'unhealthy' | 'not known' | 'not allowed' | 'reading';
 
 /** An etcd member, or a control plane without a known member, with everything reported about it. */
-export interface MemberView {
+export interface EtcdMemberView {
   /** The key is the member ID or, if there is none, the address. */
   readonly key: string;
   /** The ID has sixteen hexadecimal digits. It is null for a control plane without a known member. */
@@ -34,7 +34,7 @@ export interface MemberView {
   readonly clientHosts: readonly string[];
 }
 
-interface Known {
+interface MemberContext {
   readonly summary: EtcdSummary;
   readonly members: readonly EtcdMember[];
   /** Only the members with a current status are counted. */
@@ -49,9 +49,9 @@ export function getFragmentationRatio({ dbBytes, inUseBytes }: EtcdStatus): numb
   return Math.max(0, 1 - inUseBytes / dbBytes);
 }
 
-function mayRunEtcd(node: NodeRecord): boolean {
-  const role = roleOfNode(node);
-  return role === 'controlplane' || (role === null && lastValue(node.facts.etcdStatus) !== null);
+function canRunEtcd(node: NodeRecord): boolean {
+  const role = getNodeRole(node);
+  return role === 'controlplane' || (role === null && getLastValue(node.facts.etcdStatus) !== null);
 }
 
 interface MemberAssessment {
@@ -61,19 +61,23 @@ interface MemberAssessment {
   readonly label?: string;
 }
 
-const notStarted: MemberAssessment = { standing: 'unhealthy', reason: 'has not started' };
-const silent: MemberAssessment = { standing: 'not known', reason: 'is not responding', label: 'not responding' };
+const notStartedAssessment: MemberAssessment = { standing: 'unhealthy', reason: 'has not started' };
+const noResponseAssessment: MemberAssessment = {
+  standing: 'not known',
+  reason: 'is not responding',
+  label: 'not responding',
+};
 
 /** This is the fallback if etcd as a whole cannot be assessed. */
-function assessFromOwnStatus(node: NodeRecord, { summary }: Known): MemberAssessment {
+function assessFromOwnStatus(node: NodeRecord, { summary }: MemberContext): MemberAssessment {
   const { etcdStatus } = node.facts;
   if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
-  const canRespond = node.contact.failures < triesUntilUnhealthy;
+  const canRespond = node.contact.failures < failureThreshold;
   if (etcdStatus.status === 'loading' && canRespond && summary.isPending) {
     return { standing: 'reading', reason: 'is still loading', label: 'still loading' };
   }
-  const status = freshStatus(node);
-  if (status === null) return hasNoEtcdYet(node) ? notStarted : silent;
+  const status = getFreshEtcdStatus(node);
+  if (status === null) return hasNoEtcdYet(node) ? notStartedAssessment : noResponseAssessment;
   const problem = status.errors[0] ?? (status.leaderId === null ? 'sees no leader' : null);
   return problem === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: problem };
 }
@@ -82,26 +86,27 @@ function assessFromOwnStatus(node: NodeRecord, { summary }: Known): MemberAssess
 function assessUnlistedNode(id: string | null, node: NodeRecord): MemberAssessment {
   if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
   // The node may have just joined, since its status and the member list were read at different times.
-  return freshStatus(node) === null
+  return getFreshEtcdStatus(node) === null
     ? { standing: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
     : { standing: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
 }
 
-function assessMember(id: string | null, node: NodeRecord | null, known: Known): MemberAssessment {
-  const { members, list } = known.summary;
+function assessMember(id: string | null, node: NodeRecord | null, context: MemberContext): MemberAssessment {
+  const { members, list } = context.summary;
   const condition = members?.find((one) => one.id === id);
   if (condition?.healthy) return { standing: 'healthy', reason: null };
   // A member is silent if it has started but reports no status.
-  const isSilent = !(node && freshStatus(node)) && known.members.some((one) => one.id === id && one.hostname !== '');
-  if (condition && isSilent) return { ...silent, standing: 'unhealthy' };
+  const isSilent =
+    !(node && getFreshEtcdStatus(node)) && context.members.some((one) => one.id === id && one.hostname !== '');
+  if (condition && isSilent) return { ...noResponseAssessment, standing: 'unhealthy' };
   if (condition) return { standing: 'unhealthy', reason: condition.reason };
   if (node === null) return { standing: 'not known', reason: 'has no known node' };
   // If the list is complete, this node cannot be a member.
-  return list === 'read' && members !== null ? assessUnlistedNode(id, node) : assessFromOwnStatus(node, known);
+  return list === 'read' && members !== null ? assessUnlistedNode(id, node) : assessFromOwnStatus(node, context);
 }
 
 function getSilentSince(node: NodeRecord | null): number | null {
-  if (node === null || freshStatus(node) !== null) return null;
+  if (node === null || getFreshEtcdStatus(node) !== null) return null;
   const { etcdStatus } = node.facts;
   return etcdStatus.status === 'stale' ? etcdStatus.at : node.contact.since;
 }
@@ -110,9 +115,9 @@ function getDisplayName(
   id: string | null,
   member: EtcdMember | undefined,
   node: NodeRecord | null,
-  { members }: Known,
+  { members }: MemberContext,
 ): string {
-  const own = member ? memberName(member, members) : null;
+  const own = member ? getEtcdMemberName(member, members) : null;
   return own ?? (node === null ? (member?.hosts[0] ?? id ?? '') : nodeName(node));
 }
 
@@ -120,18 +125,18 @@ function buildMemberView(
   id: string | null,
   member: EtcdMember | undefined,
   node: NodeRecord | null,
-  known: Known,
-): MemberView {
-  const { leaderId, alarms } = known.summary;
-  const status = node && lastValue(node.facts.etcdStatus);
-  const fresh = node && freshStatus(node);
+  context: MemberContext,
+): EtcdMemberView {
+  const { leaderId, alarms } = context.summary;
+  const status = node && getLastValue(node.facts.etcdStatus);
+  const fresh = node && getFreshEtcdStatus(node);
   const isLearner = fresh?.learner ?? member?.learner ?? status?.learner ?? false;
-  const { standing, reason, label = reason } = assessMember(id, node, known);
+  const { standing, reason, label = reason } = assessMember(id, node, context);
   const raised = alarms ?? fresh?.alarms ?? [];
   return {
     key: id ?? node?.address ?? '',
     id,
-    name: getDisplayName(id, member, node, known),
+    name: getDisplayName(id, member, node, context),
     address: node?.address ?? null,
     role: isLearner ? 'learner' : id !== null && id === leaderId ? 'leader' : 'member',
     standing,
@@ -139,7 +144,7 @@ function buildMemberView(
     label,
     status,
     silentSince: getSilentSince(node),
-    lag: fresh && Math.max(0, known.maxRaftIndex - getRaftIndex(fresh)),
+    lag: fresh && Math.max(0, context.maxRaftIndex - getRaftIndex(fresh)),
     alarms: raised.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm),
     peerHosts: member?.hosts ?? (node ? [toCanonicalHost(node.address)] : []),
     clientHosts: member?.clientHosts ?? [],
@@ -148,39 +153,39 @@ function buildMemberView(
 
 /** Detects a machine that was replaced but is still listed elsewhere. etcd no longer expects it. */
 const hasLeftEtcd = ({ contact }: NodeRecord, { members, list }: EtcdSummary): boolean =>
-  list === 'read' && members !== null && contact.failures >= triesUntilUnhealthy;
+  list === 'read' && members !== null && contact.failures >= failureThreshold;
 
 /**
  * Lists, in node order, every etcd member that is listed or reports itself, even a silent one, and every responding
  * control plane without a member. Members without a known node come last.
  */
-export function memberViews(
+export function buildMemberViews(
   nodes: readonly NodeRecord[],
   listed: Loaded<readonly EtcdMember[]>,
   summary: EtcdSummary,
-): readonly MemberView[] {
-  const members = lastValue(listed) ?? [];
-  const statuses = nodes.map(freshStatus).filter((status) => status !== null);
-  const known: Known = { summary, members, maxRaftIndex: Math.max(0, ...statuses.map(getRaftIndex)) };
-  const views = new Map<string, MemberView>();
+): readonly EtcdMemberView[] {
+  const members = getLastValue(listed) ?? [];
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
+  const context: MemberContext = { summary, members, maxRaftIndex: Math.max(0, ...statuses.map(getRaftIndex)) };
+  const views = new Map<string, EtcdMemberView>();
   for (const node of nodes) {
     const id = findEtcdMemberId(node, members);
-    if (id === null && (!mayRunEtcd(node) || hasLeftEtcd(node, summary))) continue;
+    if (id === null && (!canRunEtcd(node) || hasLeftEtcd(node, summary))) continue;
     const view = buildMemberView(
       id,
       members.find((one) => one.id === id),
       node,
-      known,
+      context,
     );
     // Two names of one machine are one member.
     if (!views.has(view.key)) views.set(view.key, view);
   }
   const others = members.filter(({ id }) => !views.has(id));
-  return [...views.values(), ...others.map((member) => buildMemberView(member.id, member, null, known))];
+  return [...views.values(), ...others.map((member) => buildMemberView(member.id, member, null, context))];
 }
 
 /** Members whose health is more certain are preferred for cluster-wide queries. */
-const byFitness: readonly ((view: MemberView) => boolean)[] = [
+const memberPreferenceTiers: readonly ((view: EtcdMemberView) => boolean)[] = [
   ({ standing }) => standing === 'healthy',
   ({ standing, status, silentSince }) => standing === 'not known' && status !== null && silentSince === null,
   ({ standing }) => standing === 'not allowed',
@@ -191,57 +196,57 @@ const byFitness: readonly ((view: MemberView) => boolean)[] = [
  * tier's first member, else undefined. Learners are skipped because they may lag far behind.
  */
 export function pickMemberToQuery(
-  views: readonly MemberView[],
-  preferred: MemberView | undefined,
-): MemberView | undefined {
+  views: readonly EtcdMemberView[],
+  preferred: EtcdMemberView | undefined,
+): EtcdMemberView | undefined {
   const voters = views.filter(({ address, role }) => address !== null && role !== 'learner');
-  const fittest = byFitness.map((isFit) => voters.filter(isFit)).find((fit) => fit.length > 0) ?? [];
+  const fittest = memberPreferenceTiers.map((isFit) => voters.filter(isFit)).find((fit) => fit.length > 0) ?? [];
   return fittest.find(({ key }) => key === preferred?.key) ?? fittest[0];
 }
 
 /** Returns true if the node's etcd has no data and is waiting to join or to be bootstrapped. */
 export function isEtcdEmpty(node: NodeRecord): boolean {
-  return awaitsData(node) && freshStatus(node) === null;
+  return isEtcdWaitingToJoin(node) && getFreshEtcdStatus(node) === null;
 }
 
 /** Returns true if the status cannot be read but the health check, which needs a leader, passes. */
-export function isWellWithoutStatus(node: NodeRecord): boolean {
+export function isHealthyWithoutStatus(node: NodeRecord): boolean {
   const service = getEtcdService(node);
-  return freshStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
+  return getFreshEtcdStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
 }
 
 /** etcd raises CORRUPT with the member id 0 if it cannot tell whose data is wrong (etcdserver/corrupt.go). */
-export const isOfNoMember = ({ memberId }: Pick<EtcdAlarm, 'memberId'>): boolean => /^0+$/.test(memberId);
+export const isClusterWideAlarm = ({ memberId }: Pick<EtcdAlarm, 'memberId'>): boolean => /^0+$/.test(memberId);
 
 /**
  * Returns which members have the CORRUPT alarm. `all` means every reporting member and the leader, and `unnamed` means
  * that etcd names no member.
  */
 export function getCorruptionScope(nodes: readonly NodeRecord[]): 'none' | 'some' | 'all' | 'unnamed' {
-  const statuses = nodes.map(freshStatus).filter((status) => status !== null);
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
   const raised = statuses.flatMap(({ alarms }) => alarms.filter(({ alarm }) => alarm === 'CORRUPT'));
   if (raised.length === 0) return 'none';
   const members = statuses.flatMap(({ memberId, leaderId }) => [memberId, leaderId ?? memberId]);
   if (members.every((id) => raised.some(({ memberId }) => memberId === id))) return 'all';
-  return raised.some(isOfNoMember) ? 'unnamed' : 'some';
+  return raised.some(isClusterWideAlarm) ? 'unnamed' : 'some';
 }
 
 /** Returns true if enough members agree on a leader. Even if they are unhealthy, nothing is then lost. */
 export const isEtcdAlive = (nodes: readonly NodeRecord[], { quorum }: Pick<EtcdSummary, 'quorum'>): boolean =>
-  quorum?.held === true || nodes.some((node) => (freshStatus(node)?.leaderId ?? null) !== null);
+  quorum?.held === true || nodes.some((node) => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null);
 
 /** Returns the responding control planes, and all silent machines that may be control planes. */
 export function groupControlPlanes(nodes: readonly NodeRecord[]) {
   const isUp = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
   return {
-    responding: nodes.filter((node) => isUp(node) && roleOfNode(node) === 'controlplane'),
+    responding: nodes.filter((node) => isUp(node) && getNodeRole(node) === 'controlplane'),
     // The role of a machine that was never reached is unknown.
-    silent: nodes.filter((node) => !isUp(node) && roleOfNode(node) !== 'worker'),
+    silent: nodes.filter((node) => !isUp(node) && getNodeRole(node) !== 'worker'),
   };
 }
 
 /** With exactly one known control plane, no other one can join it or hold old data. */
-export function hasOnePlane(nodes: readonly NodeRecord[]): boolean {
+export function hasSingleControlPlane(nodes: readonly NodeRecord[]): boolean {
   const { responding, silent } = groupControlPlanes(nodes);
   return responding.length + silent.length === 1;
 }

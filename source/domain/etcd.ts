@@ -1,16 +1,16 @@
 import { toCanonicalHost } from './address.ts';
-import { awaitingBootstrapMessage, awaitsBootstrap, bootstrapHint } from './bootstrap.ts';
+import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from './bootstrap.ts';
 import type { VolumeStatus } from './disks.ts';
 import type { Failure } from './failure.ts';
-import { getLoadError, isNotAllowed, type Loaded, lastValue } from './loaded.ts';
+import { getLastValue, getLoadError, isNotAllowed, type Loaded } from './loaded.ts';
 import {
   type EtcdAlarm,
   type EtcdStatus,
+  failureThreshold,
   getHostname,
-  isSilent,
+  getNodeRole,
+  isUnresponsive,
   type NodeRecord,
-  roleOfNode,
-  triesUntilUnhealthy,
 } from './node.ts';
 import { computeQuorum, type Quorum } from './quorum.ts';
 
@@ -27,7 +27,7 @@ export interface EtcdMember {
   readonly learner: boolean;
 }
 
-export interface MemberCondition {
+export interface EtcdMemberCondition {
   readonly id: string;
   /** The host name, or the address if another member shares that name, or the ID if there is neither. */
   readonly name: string;
@@ -44,7 +44,7 @@ export interface MemberCondition {
 /** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
 export interface EtcdSummary {
   /** This is null until every member's state is known. */
-  readonly members: readonly MemberCondition[] | null;
+  readonly members: readonly EtcdMemberCondition[] | null;
   /** The count includes learners. */
   readonly memberCount: number | null;
   readonly learners: number | null;
@@ -68,13 +68,13 @@ export interface EtcdSummary {
 }
 
 /** From Talos 1.14 on, etcd can have a partition of its own. */
-export const isEtcdApart = (volumes: readonly VolumeStatus[]): boolean =>
+export const hasEtcdPartition = (volumes: readonly VolumeStatus[]): boolean =>
   volumes.some(({ name, path }) => name === 'ETCD' && path !== null);
 
 /** Deletes the data of etcd on a machine, and keeps its configuration. Without an ETCD partition, all of EPHEMERAL is deleted. */
-export const wipeEtcdCommand = (isApart: boolean): readonly string[] => [
+export const wipeEtcdCommand = (hasPartition: boolean): readonly string[] => [
   ...['reset', '--graceful=false', '--reboot'],
-  `--system-labels-to-wipe=${isApart ? 'ETCD' : 'EPHEMERAL'}`,
+  `--system-labels-to-wipe=${hasPartition ? 'ETCD' : 'EPHEMERAL'}`,
 ];
 
 /** `isCopy` means that the file was copied from a disk and has no checksum. */
@@ -89,80 +89,80 @@ export const restoreEtcdCommand = ({ file, isCopy }: SnapshotToRestore): readonl
 ];
 
 /** A member is in sync if its applied index is this close to the highest (docs/dev/talos.md, "Quorum"). */
-export const inStepEntries = 1000;
+export const maxRaftLagEntries = 1000;
 
 /** Takes the ID from the node's own report, or else from the member with the node's address or name. */
 export function findEtcdMemberId(node: NodeRecord, members: readonly EtcdMember[] | null): string | null {
-  const own = lastValue(node.facts.etcdMemberId) ?? lastValue(node.facts.etcdStatus)?.memberId;
+  const own = getLastValue(node.facts.etcdMemberId) ?? getLastValue(node.facts.etcdStatus)?.memberId;
   if (own) return own;
-  const hostname = lastValue(node.facts.hostname) ?? node.announced.hostname;
+  const hostname = getLastValue(node.facts.hostname) ?? node.announced.hostname;
   const addresses = [toCanonicalHost(node.address), ...node.announced.addresses];
-  const here = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
-  if (here) return here.id;
+  const byAddress = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
+  if (byAddress) return byAddress.id;
   // If the node's known addresses match no member, a member with the same name is its replacement.
   if (node.announced.addresses.length > 0) return null;
-  const called = (members ?? []).filter((member) => hostname !== null && member.hostname === hostname);
-  return called.length === 1 ? (called[0]?.id ?? null) : null;
+  const byName = (members ?? []).filter((member) => hostname !== null && member.hostname === hostname);
+  return byName.length === 1 ? (byName[0]?.id ?? null) : null;
 }
 
 /** Returns the host name, or the address if another member shares it, or null if the member has not started. */
-export function memberName(member: EtcdMember, members: readonly EtcdMember[]): string | null {
+export function getEtcdMemberName(member: EtcdMember, members: readonly EtcdMember[]): string | null {
   if (member.hostname === '') return null;
   const isShared = members.some(({ id, hostname }) => id !== member.id && hostname === member.hostname);
   return isShared ? (member.hosts[0] ?? member.id) : member.hostname;
 }
 
 /** Returns the etcd status if the node responds and the last read succeeded. */
-export function freshStatus(node: NodeRecord): EtcdStatus | null {
+export function getFreshEtcdStatus(node: NodeRecord): EtcdStatus | null {
   const loaded = node.facts.etcdStatus;
-  return loaded.status === 'ok' && node.contact.failures < triesUntilUnhealthy ? loaded.value : null;
+  return loaded.status === 'ok' && node.contact.failures < failureThreshold ? loaded.value : null;
 }
 
 /** Returns true for a responding node that is, or may be, a control plane. */
 function canReportStatus(node: NodeRecord): boolean {
-  const role = roleOfNode(node);
+  const role = getNodeRole(node);
   const mayRunEtcd = role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
-  return mayRunEtcd && node.contact.failures < triesUntilUnhealthy;
+  return mayRunEtcd && node.contact.failures < failureThreshold;
 }
 
-function isPending(node: NodeRecord): boolean {
+function isAwaitingFirstStatus(node: NodeRecord): boolean {
   return canReportStatus(node) && node.facts.etcdStatus.status === 'loading';
 }
 
 /** The list counts as failed once no node is left that could return it. */
-function listState(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary['list'] {
-  if (lastValue(listed)) return 'read';
+function getMemberListState(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary['list'] {
+  if (getLastValue(listed)) return 'read';
   return listed.status === 'loading' && nodes.some(canReportStatus) ? 'loading' : 'failed';
 }
 
 /** If the role may not read a node's status, its member is neither healthy nor lost. */
-function isHidden(node: NodeRecord): boolean {
-  return freshStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
+function isStatusForbidden(node: NodeRecord): boolean {
+  return getFreshEtcdStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
 }
 
 function findMemberProblem(
   member: EtcdMember,
   status: EtcdStatus | null,
-  highest: Progress,
-): Pick<MemberCondition, 'problem' | 'reason'> {
+  highest: RaftProgress,
+): Pick<EtcdMemberCondition, 'problem' | 'reason'> {
   if (!status && member.hostname === '') return { problem: 'not-started', reason: 'has not started' };
   if (!status) return { problem: 'silent', reason: 'is not responding' };
   const [error] = status.errors;
   // etcd's message is "etcdserver: no leader".
   if (error) return { problem: error.includes('no leader') ? 'leaderless' : 'error', reason: error };
   if (status.leaderId === null) return { problem: 'electing', reason: 'sees no leader' };
-  if (status.raftTerm !== highest.term || highest.index - status.raftAppliedIndex > inStepEntries) {
+  if (status.raftTerm !== highest.term || highest.index - status.raftAppliedIndex > maxRaftLagEntries) {
     return { problem: 'lagging', reason: 'lags behind' };
   }
   return { reason: null };
 }
 
-interface Progress {
+interface RaftProgress {
   readonly index: number;
   readonly term: number;
 }
 
-function furthest(statuses: readonly EtcdStatus[]): Progress {
+function getHighestProgress(statuses: readonly EtcdStatus[]): RaftProgress {
   return {
     index: Math.max(0, ...statuses.map((status) => status.raftAppliedIndex)),
     term: Math.max(0, ...statuses.map((status) => status.raftTerm)),
@@ -178,18 +178,18 @@ const getMemberKey = (node: NodeRecord, listed: readonly EtcdMember[] | null): s
  * plane did, since too few members would make the quorum too small. Without a leader, etcd never lists its members, so
  * silent control planes then count as members.
  */
-function knownMembers(
+function resolveMembers(
   listed: readonly EtcdMember[] | null,
   nodes: readonly NodeRecord[],
 ): readonly EtcdMember[] | null {
   if (listed) return listed;
-  const statuses = nodes.map(freshStatus).filter((status) => status !== null);
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
   const isLeaderless = statuses.length > 0 && findLeaderId(statuses) === null;
   const members = new Map<string, EtcdMember>();
-  for (const node of nodes.filter((candidate) => roleOfNode(candidate) !== 'worker')) {
-    const status = freshStatus(node);
+  for (const node of nodes.filter((candidate) => getNodeRole(candidate) !== 'worker')) {
+    const status = getFreshEtcdStatus(node);
     if (!status && !isLeaderless) return null;
-    if (!status && roleOfNode(node) === null) continue;
+    if (!status && getNodeRole(node) === null) continue;
     const id = getMemberKey(node, null);
     // Two names of one machine are one member.
     if (!members.has(id)) {
@@ -206,16 +206,16 @@ function knownMembers(
 }
 
 /** A member behind an unreachable jump host may still be healthy. */
-const lostJumpHost = (node: NodeRecord | undefined): Failure | null =>
-  node && isSilent(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
+const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
+  node && isUnresponsive(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
 
 /** Summarises etcd from the nodes' own statuses and the member list. */
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
-  const list = lastValue(listed);
+  const list = getLastValue(listed);
   const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
-  const statuses = nodes.map(freshStatus).filter((status) => status !== null);
-  const members = knownMembers(list, nodes);
-  const notAllowed = nodes.some(isHidden);
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
+  const members = resolveMembers(list, nodes);
+  const notAllowed = nodes.some(isStatusForbidden);
   const unknown: EtcdSummary = {
     members: null,
     memberCount: members?.length ?? null,
@@ -223,27 +223,27 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     healthyVoters: null,
     quorum: null,
     alarms: null,
-    leaderId: findLeaderId(statuses) ?? lastLeader(nodes, statuses),
+    leaderId: findLeaderId(statuses) ?? findLastKnownLeader(nodes, statuses),
     notAllowed,
-    error: notAllowed || statuses.length > 0 ? null : statusError(nodes),
-    isPending: nodes.some(isPending),
-    list: listState(nodes, listed),
+    error: notAllowed || statuses.length > 0 ? null : findStatusError(nodes),
+    isPending: nodes.some(isAwaitingFirstStatus),
+    list: getMemberListState(nodes, listed),
   };
   // This only happens if the user named the nodes, so that those of other members are not read.
   const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
   // If no member reports at all, it is unknown whether etcd has lost its quorum.
   if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
-  const cutOff = members.map(({ id }) => lostJumpHost(nodesByMember.get(id))).find(Boolean);
+  const cutOff = members.map(({ id }) => getJumpHostFailure(nodesByMember.get(id))).find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
 
-  const highest = furthest(statuses);
-  const conditions = members.map((member): MemberCondition => {
+  const highest = getHighestProgress(statuses);
+  const conditions = members.map((member): EtcdMemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
     const node = nodesByMember.get(member.id);
     const diagnosis = findMemberProblem(member, status, highest);
     return {
       id: member.id,
-      name: memberName(member, members) ?? (node && lastValue(node.facts.hostname)) ?? member.id,
+      name: getEtcdMemberName(member, members) ?? (node && getLastValue(node.facts.hostname)) ?? member.id,
       address: node?.address ?? null,
       learner: status?.learner ?? member.learner,
       healthy: diagnosis.reason === null,
@@ -254,32 +254,32 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = computeQuorum(voters.length, healthyVoters);
   const readVoters = voters.filter(
-    ({ id }) => (nodesByMember.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy,
+    ({ id }) => (nodesByMember.get(id)?.contact.failures ?? 0) < failureThreshold,
   ).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.
-  const isLed = seesLeaderNow(nodes) && readVoters < quorum.needed;
+  const hasLeader = hasCurrentLeader(nodes) && readVoters < quorum.needed;
   return {
     ...unknown,
     members: conditions,
     learners: conditions.length - voters.length,
     healthyVoters,
     readVoters,
-    quorum: { ...quorum, held: quorum.held || isLed },
+    quorum: { ...quorum, held: quorum.held || hasLeader },
     alarms: distinctAlarms(statuses),
     error: null,
   };
 }
 
 /** Returns true if a member has named a leader since others fell silent. Earlier reports prove nothing. */
-function seesLeaderNow(nodes: readonly NodeRecord[]): boolean {
+function hasCurrentLeader(nodes: readonly NodeRecord[]): boolean {
   const silentSince = nodes
-    .filter(({ contact, facts }) => contact.failures > 0 && lastValue(facts.machineStatus) !== null)
+    .filter(({ contact, facts }) => contact.failures > 0 && getLastValue(facts.machineStatus) !== null)
     .map(({ contact }) => contact.since ?? 0);
   const from = Math.max(0, ...silentSince);
   return nodes.some((node) => {
     const { etcdStatus } = node.facts;
     const isNew = etcdStatus.status === 'ok' && etcdStatus.at > from;
-    return isNew && (freshStatus(node)?.leaderId ?? null) !== null;
+    return isNew && (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
   });
 }
 
@@ -287,20 +287,20 @@ function seesLeaderNow(nodes: readonly NodeRecord[]): boolean {
  * Returns e.g. "only 1 of 3 etcd members could be read" if too few respond to assess the others, or else null. etcd
  * still has its quorum in that case, because the responding members see a leader.
  */
-export function tooFewRead({ members, quorum, readVoters }: EtcdSummary): string | null {
+export function describeTooFewRead({ members, quorum, readVoters }: EtcdSummary): string | null {
   if (!members || !quorum?.held || readVoters === undefined || readVoters >= quorum.needed) return null;
   const voters = members.filter(({ learner }) => !learner).length;
   return `only ${readVoters} of ${voters} etcd members could be read`;
 }
 
 /** Prefers the error of a control plane that otherwise responds over the reason why none responds. */
-function statusError(nodes: readonly NodeRecord[]): Failure | null {
-  if (awaitsBootstrap(nodes)) {
-    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: bootstrapHint() };
+function findStatusError(nodes: readonly NodeRecord[]): Failure | null {
+  if (isAwaitingBootstrap(nodes)) {
+    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: formatBootstrapHint() };
   }
-  const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : getLoadError(node.facts.etcdStatus)));
-  const silent = controlPlanes.map(({ contact }) => (contact.failures >= triesUntilUnhealthy ? contact.error : null));
+  const silent = controlPlanes.map(({ contact }) => (contact.failures >= failureThreshold ? contact.error : null));
   return [...refused, ...silent].find((error) => error !== null) ?? null;
 }
 
@@ -317,10 +317,10 @@ function findLeaderId(statuses: readonly EtcdStatus[]): string | null {
  * Returns the last known leader, but only if no member has a fresh status and the last statuses agree. One of them must
  * come from a member other than the leader, unless there is only one member.
  */
-function lastLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdStatus[]): string | null {
+function findLastKnownLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdStatus[]): string | null {
   if (fresh.length > 0) return null;
-  const last = nodes.map(({ facts }) => lastValue(facts.etcdStatus)).filter((status) => status !== null);
-  const latest = last.filter(({ raftTerm }) => raftTerm === furthest(last).term);
+  const last = nodes.map(({ facts }) => getLastValue(facts.etcdStatus)).filter((status) => status !== null);
+  const latest = last.filter(({ raftTerm }) => raftTerm === getHighestProgress(last).term);
   const [first] = latest;
   if (!first?.leaderId || !latest.every(({ leaderId }) => leaderId === first.leaderId)) return null;
   return latest.length > 1 || last.length === 1 ? first.leaderId : null;

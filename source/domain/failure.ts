@@ -54,7 +54,7 @@ export interface Failure {
  * Shortens Go's "dial tcp ADDRESS:50000: connect: no route to host" to "no route to host", for text that already names
  * the node. Any other address belongs to an endpoint and is kept.
  */
-export function withoutDial(message: string, address: string): string {
+export function withoutDialPrefix(message: string, address: string): string {
   const dial = `dial tcp ${address.includes(':') ? `[${address}]` : address}:50000: `;
   return message.replace(`${dial}connect: `, '').replace(dial, '');
 }

@@ -12,20 +12,20 @@ export interface Mount {
 }
 
 /** `filling` and `full` need action. Null means that none is needed, or that the usage is unknown. */
-export type Fullness = 'filling' | 'full' | null;
+export type FullnessLevel = 'filling' | 'full' | null;
 
 /** A file system with all its mount points. */
 export interface FileSystem extends Omit<Mount, 'place'> {
   /** The best-known mount point comes first. */
   readonly places: readonly string[];
-  readonly fullness: Fullness;
+  readonly fullness: FullnessLevel;
 }
 
 /**
  * At 85 % the kubelet evicts pods (evictionHard) unless it can remove unused images. Image collection also starts at 85
  * %, or at 75 % in Talos 1.15 (imageGCHighThresholdPercent), but that alone needs no action.
  */
-const limits = { filling: 85, full: 95 } as const;
+const usedPercentThresholds = { filling: 85, full: 95 } as const;
 
 /**
  * Returns why fullness does not apply, or null if the file system can fill up. An `image` is read-only and always full,
@@ -40,31 +40,31 @@ export function getFullnessExemption({
 }
 
 /** The disks tab, the doctor and upgrades all use this rule. */
-export function getFullness(mount: Pick<Mount, 'device' | 'usedPercent'>): Fullness {
+export function getFullness(mount: Pick<Mount, 'device' | 'usedPercent'>): FullnessLevel {
   if (mount.usedPercent === null || getFullnessExemption(mount) !== null) return null;
-  if (mount.usedPercent >= limits.full) return 'full';
-  return mount.usedPercent >= limits.filling ? 'filling' : null;
+  if (mount.usedPercent >= usedPercentThresholds.full) return 'full';
+  return mount.usedPercent >= usedPercentThresholds.filling ? 'filling' : null;
 }
 
 /** /var is the best known of EPHEMERAL's many mount points. */
-const knownFirst = (places: readonly string[]): readonly string[] =>
-  places.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
+const sortVarFirst = (mountPoints: readonly string[]): readonly string[] =>
+  mountPoints.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
 
 /**
  * Lists each file system once, since a machine with many pods mounts the same few hundreds of times. Those that need
  * action come first, then those on a disk, then the rest, each group with the fullest first.
  */
 export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[] {
-  const same = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>
+  const groups = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>
     // Every tmpfs has the same device name and mostly the same size, so merge those with equal numbers.
     JSON.stringify([device, totalBytes, ...(device === 'tmpfs' ? [availableBytes] : [])]),
   );
-  const all = [...same.values()].flatMap((group) => {
+  const all = [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
     const { place: _, ...rest } = first;
-    const places = knownFirst(group.map(({ place }) => place));
-    return [{ ...rest, places, fullness: getFullness(first) }];
+    const mountPoints = sortVarFirst(group.map(({ place }) => place));
+    return [{ ...rest, places: mountPoints, fullness: getFullness(first) }];
   });
   const weight = (one: FileSystem): number => (getFullnessExemption(one) === null ? (one.usedPercent ?? 0) : -1);
   const rank = (one: FileSystem): number => {

@@ -1,7 +1,7 @@
 import type { Health } from './health.ts';
 
 /** Defines how a kind of finding affects health, plans and runs. `npm run docs` copies it to docs/dev/findings.md. */
-export interface FindingKind<Name extends string = string> {
+export interface FindingKindRules<Name extends string = string> {
   /**
    * The worst health that this problem can give the cluster. `apart` changes only the doctor's exit code, and `notice`
    * is never a problem.
@@ -24,140 +24,184 @@ export interface FindingKind<Name extends string = string> {
   readonly isLasting?: true;
 }
 
-const row = <const Name extends string = never>(
-  health: FindingKind['health'],
-  beforeDown: FindingKind['beforeDown'],
-  afterStep: FindingKind['afterStep'],
-  duringRun: FindingKind['duringRun'],
-  more: Pick<FindingKind<Name>, 'causes' | 'normalWhile' | 'isLasting'> = {},
-): FindingKind<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
+const defineKind = <const Name extends string = never>(
+  health: FindingKindRules['health'],
+  beforeDown: FindingKindRules['beforeDown'],
+  afterStep: FindingKindRules['afterStep'],
+  duringRun: FindingKindRules['duringRun'],
+  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'isLasting'> = {},
+): FindingKindRules<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
 
-const notice = row('notice', 'ignore', 'ignore', 'ignore');
-const lasting = { isLasting: true } as const;
+const noticeKind = defineKind('notice', 'ignore', 'ignore', 'ignore');
+const lastingOption = { isLasting: true } as const;
 
-const noAccess = ['talosconfig', 'access'] as const;
-const away = [...noAccess, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
-const disks = ['disk', 'file-system'] as const;
-const hardware = [...disks, 'hardware', 'network-card'] as const;
-const resources = ['address-overlap', 'clock', 'disk-full', 'volume', 'link', 'out-of-memory', 'memory'] as const;
-const basics = [...hardware, ...resources, 'kernel', 'dns', 'task', 'controller', 'diagnostic'] as const;
-const start = [...basics, 'image-pull'] as const;
-const etcdFaults = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
-const etcd = [...etcdFaults, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
-const controlPlane = [...etcd, 'static-pods', 'api-down'] as const;
+const accessCauses = ['talosconfig', 'access'] as const;
+const nodeDownCauses = [...accessCauses, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
+const diskCauses = ['disk', 'file-system'] as const;
+const hardwareCauses = [...diskCauses, 'hardware', 'network-card'] as const;
+const resourceCauses = ['address-overlap', 'clock', 'disk-full', 'volume', 'link', 'out-of-memory', 'memory'] as const;
+const machineCauses = [
+  ...hardwareCauses,
+  ...resourceCauses,
+  'kernel',
+  'dns',
+  'task',
+  'controller',
+  'diagnostic',
+] as const;
+const startupCauses = [...machineCauses, 'image-pull'] as const;
+const etcdFaultCauses = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
+const etcdCauses = [...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
+const controlPlaneCauses = [...etcdCauses, 'static-pods', 'api-down'] as const;
 
 /** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
-const table = {
-  talosconfig: row('unknown', 'guard', 'ignore', 'ignore', lasting),
-  access: row('unknown', 'guard', 'wait', 'ignore'),
-  'other-secrets': row('unhealthy', 'guard', 'wait', 'pause', { causes: noAccess }),
-  maintenance: row('degraded', 'guard', 'wait', 'pause', { causes: noAccess }),
-  stuck: row('degraded', 'guard', 'wait', 'pause'),
-  'etcd-leftover': row('degraded', 'guard', 'ignore', 'ignore'),
-  'not-responding': row('unhealthy', 'guard', 'wait', 'pause', {
-    causes: [...noAccess, 'stuck', 'etcd-leftover'],
+const rulesByName = {
+  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', lastingOption),
+  access: defineKind('unknown', 'guard', 'wait', 'ignore'),
+  'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', { causes: accessCauses }),
+  maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses }),
+  stuck: defineKind('degraded', 'guard', 'wait', 'pause'),
+  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
-  reboots: row('degraded', 'warn', 'ignore', 'pause', lasting),
-  hardware: row('degraded', 'warn', 'stop', 'ignore'),
-  disk: row('unhealthy', 'warn', 'stop', 'ignore'),
-  'file-system': row('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
-  'network-card': row('degraded', 'warn', 'stop', 'ignore'),
-  'address-overlap': row('degraded', 'warn', 'ignore', 'ignore'),
-  clock: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
-  'disk-full': row('degraded', 'warn', 'ignore', 'ignore', lasting),
-  volume: row('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...disks, 'disk-full'] }),
-  link: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
-  bond: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
-  dns: row('degraded', 'warn', 'ignore', 'ignore', {
+  reboots: defineKind('degraded', 'warn', 'ignore', 'pause', lastingOption),
+  hardware: defineKind('degraded', 'warn', 'stop', 'ignore'),
+  disk: defineKind('unhealthy', 'warn', 'stop', 'ignore'),
+  'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
+  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore'),
+  'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
+  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', lastingOption),
+  volume: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...diskCauses, 'disk-full'] }),
+  link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lastingOption }),
+  bond: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lastingOption }),
+  dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: ['network-card', 'address-overlap', 'link'],
     normalWhile: 'booting',
-    ...lasting,
+    ...lastingOption,
   }),
-  'out-of-memory': row('degraded', 'warn', 'ignore', 'ignore'),
-  memory: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'] }),
-  kernel: row('degraded', 'warn', 'stop', 'ignore', { causes: [...hardware, 'out-of-memory'] }),
-  task: row('degraded', 'warn', 'ignore', 'ignore', { causes: [...disks, 'disk-full'] }),
-  setting: row('degraded', 'warn', 'ignore', 'ignore'),
-  'etcd-split': row('unhealthy', 'warn', 'ignore', 'ignore'),
-  'etcd-data': row('unhealthy', 'guard', 'ignore', 'ignore', { causes: [...disks, 'disk-full'] }),
-  'etcd-peers': row('degraded', 'warn', 'ignore', 'ignore', {
+  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'] }),
+  kernel: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: [...hardwareCauses, 'out-of-memory'] }),
+  task: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
+  setting: defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore'),
+  'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
+  'etcd-peers': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: ['etcd-split', 'etcd-data', 'network-card', 'clock', 'link', 'kubespan'],
   }),
-  'image-pull': row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [...hardware, 'clock', 'disk-full', 'link', 'dns'],
+  'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...hardwareCauses, 'clock', 'disk-full', 'link', 'dns'],
   }),
-  controller: row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [...disks, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
-    ...lasting,
+  controller: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...diskCauses, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
+    ...lastingOption,
   }),
-  extension: row('degraded', 'warn', 'wait', 'ignore', {
-    causes: ['stuck', ...disks, 'volume', 'task', 'controller', 'clock', 'link', 'dns', 'service', 'extension'],
+  extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
+    causes: ['stuck', ...diskCauses, 'volume', 'task', 'controller', 'clock', 'link', 'dns', 'service', 'extension'],
     normalWhile: 'booting',
   }),
-  'boot-default': row('degraded', 'guard', 'ignore', 'ignore'),
-  'old-version': row('degraded', 'ignore', 'wait', 'ignore'),
-  service: row('degraded', 'warn', 'wait', 'ignore', {
-    causes: ['stuck', ...start, 'service', 'extension', 'bootstrap', ...etcdFaults, 'etcd-quorum', 'etcd-slow'],
+  'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore'),
+  service: defineKind('degraded', 'warn', 'wait', 'ignore', {
+    causes: [
+      'stuck',
+      ...startupCauses,
+      'service',
+      'extension',
+      'bootstrap',
+      ...etcdFaultCauses,
+      'etcd-quorum',
+      'etcd-slow',
+    ],
     normalWhile: 'reconfigured',
   }),
-  bootstrap: row('unhealthy', 'guard', 'wait', 'ignore'),
-  'etcd-slow': row('degraded', 'warn', 'ignore', 'ignore', { causes: [...hardware, 'disk-full', 'memory'] }),
-  'etcd-alarm': row('degraded', 'guard', 'ignore', 'ignore'),
-  'etcd-join': row('degraded', 'guard', 'wait', 'ignore', {
-    causes: [...basics, ...etcdFaults, 'image-pull', 'bootstrap', 'etcd-quorum', 'etcd-join'],
+  bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore'),
+  'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...hardwareCauses, 'disk-full', 'memory'],
+  }),
+  'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
+    causes: [...machineCauses, ...etcdFaultCauses, 'image-pull', 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
   }),
-  'etcd-member': row('degraded', 'guard', 'wait', 'pause', {
-    causes: [...basics, ...etcdFaults, 'image-pull', 'service', 'etcd-quorum', ...away, 'etcd-slow'],
+  'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
+    causes: [
+      ...machineCauses,
+      ...etcdFaultCauses,
+      'image-pull',
+      'service',
+      'etcd-quorum',
+      ...nodeDownCauses,
+      'etcd-slow',
+    ],
     normalWhile: 'joining',
   }),
-  'etcd-quorum': row('unhealthy', 'guard', 'wait', 'pause', {
-    causes: [...away, ...start, ...etcdFaults, 'service', 'etcd-alarm', 'etcd-join', 'etcd-member'],
+  'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    causes: [
+      ...nodeDownCauses,
+      ...startupCauses,
+      ...etcdFaultCauses,
+      'service',
+      'etcd-alarm',
+      'etcd-join',
+      'etcd-member',
+    ],
   }),
-  'virtual-ip': row('unhealthy', 'warn', 'ignore', 'ignore', {
+  'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
     causes: ['bootstrap', 'etcd-quorum', 'link'],
   }),
-  kubespan: row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [...away, 'network-card', 'clock', 'link'],
+  kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...nodeDownCauses, 'network-card', 'clock', 'link'],
     normalWhile: 'booting',
   }),
-  mtu: notice,
+  mtu: noticeKind,
   // No rule finds these three any more. The names are still valid in config.json.
-  dhcp: notice,
-  flannel: notice,
-  'load-balancer': notice,
-  'static-pods': row('degraded', 'warn', 'wait', 'ignore', {
-    causes: [...start, ...etcd, 'service', 'etcd-slow'],
+  dhcp: noticeKind,
+  flannel: noticeKind,
+  'load-balancer': noticeKind,
+  'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...startupCauses, ...etcdCauses, 'service', 'etcd-slow'],
     normalWhile: 'reconfigured',
   }),
-  'api-down': row('unhealthy', 'guard', 'ignore', 'ignore', {
-    causes: [...etcd, 'static-pods', 'virtual-ip', 'service', ...away, 'unknown'],
+  'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
+    causes: [...etcdCauses, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
   }),
-  'api-access': row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: ['setting', ...start, ...etcd, 'static-pods', 'virtual-ip', 'api-down', 'service', 'kubelet-certificate'],
+  'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [
+      'setting',
+      ...startupCauses,
+      ...etcdCauses,
+      'static-pods',
+      'virtual-ip',
+      'api-down',
+      'service',
+      'kubelet-certificate',
+    ],
     normalWhile: 'booting',
   }),
-  'kubelet-certificate': row('degraded', 'ignore', 'ignore', 'ignore', {
+  'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
     causes: ['clock', 'etcd-quorum'],
     normalWhile: 'booting',
-    ...lasting,
+    ...lastingOption,
   }),
-  'network-pod': row('degraded', 'warn', 'wait', 'ignore', {
-    causes: [...basics, ...controlPlane, 'network-pod', 'mtu'],
+  'network-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'mtu'],
     normalWhile: 'booting',
   }),
-  cni: row('degraded', 'guard', 'wait', 'ignore', {
-    causes: ['address-overlap', 'controller', 'image-pull', ...controlPlane, 'network-pod'],
+  cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
+    causes: ['address-overlap', 'controller', 'image-pull', ...controlPlaneCauses, 'network-pod'],
     normalWhile: 'joining',
   }),
-  kubernetes: row('degraded', 'guard', 'wait', 'ignore', {
+  kubernetes: defineKind('degraded', 'guard', 'wait', 'ignore', {
     causes: [
-      ...away,
-      ...basics,
+      ...nodeDownCauses,
+      ...machineCauses,
       'setting',
       'image-pull',
       'service',
-      ...etcd,
+      ...etcdCauses,
       'virtual-ip',
       'static-pods',
       'network-pod',
@@ -167,20 +211,20 @@ const table = {
     ],
     normalWhile: 'reconfigured',
   }),
-  'system-pod': row('degraded', 'warn', 'wait', 'ignore', {
-    causes: [...basics, ...controlPlane, 'network-pod', 'cni', 'kubernetes', 'pod-security', 'mtu'],
+  'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'cni', 'kubernetes', 'pod-security', 'mtu'],
     normalWhile: 'booting',
   }),
-  'node-condition': row('degraded', 'warn', 'ignore', 'ignore', { normalWhile: 'booting' }),
-  condition: row('degraded', 'block', 'wait', 'ignore', {
+  'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', { normalWhile: 'booting' }),
+  condition: defineKind('degraded', 'block', 'wait', 'ignore', {
     causes: [
       'stuck',
-      ...basics,
+      ...machineCauses,
       'setting',
       'image-pull',
       'extension',
       'service',
-      ...etcd,
+      ...etcdCauses,
       'static-pods',
       'cni',
       'kubernetes',
@@ -188,56 +232,57 @@ const table = {
     ],
     normalWhile: 'reconfigured',
   }),
-  stage: row('degraded', 'block', 'wait', 'ignore', {
-    causes: [...start, 'extension', 'service', ...etcd, 'static-pods', 'kubernetes', 'cni'],
+  stage: defineKind('degraded', 'block', 'wait', 'ignore', {
+    causes: [...startupCauses, 'extension', 'service', ...etcdCauses, 'static-pods', 'kubernetes', 'cni'],
     normalWhile: 'reconfigured',
   }),
-  diagnostic: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
-  driver: row('degraded', 'warn', 'stop', 'ignore'),
-  'log-errors': notice,
-  storage: row('degraded', 'guard', 'ignore', 'ignore'),
-  events: row('degraded', 'ignore', 'ignore', 'ignore'),
-  pods: row('degraded', 'warn', 'ignore', 'ignore'),
-  'two-nodes': row('degraded', 'guard', 'ignore', 'ignore', lasting),
-  'lost-node': row('degraded', 'guard', 'ignore', 'ignore'),
-  'pod-security': row('degraded', 'ignore', 'ignore', 'ignore', lasting),
+  diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
+  driver: defineKind('degraded', 'warn', 'stop', 'ignore'),
+  'log-errors': noticeKind,
+  storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
+  pods: defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', lastingOption),
+  'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', lastingOption),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.
-  'data-unavailable': row('unhealthy', 'guard', 'ignore', 'ignore'),
-  'data-degraded': row('degraded', 'guard', 'ignore', 'ignore', { causes: away }),
-  unknown: row('unknown', 'guard', 'wait', 'ignore', {
-    causes: [...away, ...start, ...etcdFaults, 'service', 'etcd-join', 'etcd-member'],
+  'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore'),
+  'data-degraded': defineKind('degraded', 'guard', 'ignore', 'ignore', { causes: nodeDownCauses }),
+  unknown: defineKind('unknown', 'guard', 'wait', 'ignore', {
+    causes: [...nodeDownCauses, ...startupCauses, ...etcdFaultCauses, 'service', 'etcd-join', 'etcd-member'],
     normalWhile: 'booting',
   }),
-  unexplained: row('degraded', 'guard', 'wait', 'ignore'),
-  application: row('apart', 'ignore', 'ignore', 'ignore'),
-  cordon: row('notice', 'ignore', 'ignore', 'pause'),
-  withdrawn: notice,
-  unsupported: notice,
-  behind: notice,
+  unexplained: defineKind('degraded', 'guard', 'wait', 'ignore'),
+  application: defineKind('apart', 'ignore', 'ignore', 'ignore'),
+  cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
+  withdrawn: noticeKind,
+  unsupported: noticeKind,
+  behind: noticeKind,
 };
 
-export type FindingName = keyof typeof table;
+export type FindingName = keyof typeof rulesByName;
 
 /** The type also checks that every cause has a row. */
-export const findingKinds: Readonly<Record<FindingName, FindingKind<FindingName>>> = table;
+export const findingRulesByName: Readonly<Record<FindingName, FindingKindRules<FindingName>>> = rulesByName;
 
-export const findingNames = Object.keys(table) as [FindingName, ...FindingName[]];
+export const findingNames = Object.keys(rulesByName) as [FindingName, ...FindingName[]];
 
-interface Classified {
+interface ClassifiedFinding {
   readonly name: FindingName;
   readonly gravity: 'bad' | 'warning' | 'notice';
 }
 
 /** A problem means that something does not work or is about to fail. Every other finding is a notice. */
-export const isProblem = ({ name, gravity }: Classified): boolean =>
-  gravity !== 'notice' && findingKinds[name].health !== 'notice';
+export const isProblemFinding = ({ name, gravity }: ClassifiedFinding): boolean =>
+  gravity !== 'notice' && findingRulesByName[name].health !== 'notice';
 
 /** Returns true if an application fails while the cluster itself may be fine. */
-export const isApart = ({ name }: Pick<Classified, 'name'>): boolean => findingKinds[name].health === 'apart';
+export const isApplicationFinding = ({ name }: Pick<ClassifiedFinding, 'name'>): boolean =>
+  findingRulesByName[name].health === 'apart';
 
 /** Returns the best health that a cluster with this finding can have. A warning only degrades it. */
-export function healthWith({ name, gravity }: Classified): Health {
-  const { health } = findingKinds[name];
+export function getImpliedHealth({ name, gravity }: ClassifiedFinding): Health {
+  const { health } = findingRulesByName[name];
   if (gravity === 'notice' || health === 'notice' || health === 'apart') return 'healthy';
   return gravity === 'warning' && name !== 'unknown' ? 'degraded' : health;
 }

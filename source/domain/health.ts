@@ -1,9 +1,9 @@
 import { describeApiServerProblem, getApiServerProblem } from './api-server.ts';
-import { clockOffset } from './clocks.ts';
+import { describeClockSkew } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
-import { getLoadError, isNotAllowed, lastValue } from './loaded.ts';
-import type { NodeRecord, Service } from './node.ts';
-import { isSilent } from './node.ts';
+import { getLastValue, getLoadError, isNotAllowed } from './loaded.ts';
+import type { NodeRecord, TalosService } from './node.ts';
+import { isUnresponsive } from './node.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -24,134 +24,134 @@ export interface HealthReason {
 }
 
 /** A verdict whose reasons can be compared over time. */
-export interface Assessment<R extends HealthReason = HealthReason> {
+export interface HealthAssessment<R extends HealthReason = HealthReason> {
   readonly health: Health;
   readonly reasons: readonly R[];
 }
 
-export const healthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
+export const createHealthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
   key,
   short,
   text: details === null ? short : `${short}: ${details}`,
 });
 
-const byGravity: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
+const healthSeverityOrder: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
 
 /** A higher number is worse. */
 export function getHealthSeverity(health: Health): number {
-  return byGravity.indexOf(health);
+  return healthSeverityOrder.indexOf(health);
 }
 
 /** Returns `unknown` for an empty list. */
-export function worst(healths: readonly Health[]): Health {
+export function getWorstHealth(healths: readonly Health[]): Health {
   if (healths.length === 0) return 'unknown';
   return healths.reduce((a, b) => (getHealthSeverity(b) > getHealthSeverity(a) ? b : a));
 }
 
 /** Finished or skipped services count neither as up nor as missing. */
-function isOver(service: Service): boolean {
+function isServiceFinished(service: TalosService): boolean {
   return service.state === 'Finished' || service.state === 'Skipped';
 }
 
-export function isDown(service: Service): boolean {
-  return !isOver(service) && !isUp(service);
+export function isServiceDown(service: TalosService): boolean {
+  return !isServiceFinished(service) && !isServiceUp(service);
 }
 
 /** A health of `?` counts as up, because it means that the service has no health check. */
-function isUp(service: Service): boolean {
+function isServiceUp(service: TalosService): boolean {
   return service.state === 'Running' && service.health !== 'Fail';
 }
 
-export function countServices(services: readonly Service[]): { readonly up: number; readonly total: number } {
-  const counted = services.filter((service) => !isOver(service));
-  return { up: counted.filter(isUp).length, total: counted.length };
+export function countServices(services: readonly TalosService[]): { readonly up: number; readonly total: number } {
+  const counted = services.filter((service) => !isServiceFinished(service));
+  return { up: counted.filter(isServiceUp).length, total: counted.length };
 }
 
 /** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/dev/talos.md, "Reading"). */
-const restarts = /Error running .*?, going to restart (?:forever|until it succeeds): /;
+const restartMessagePattern = /Error running .*?, going to restart (?:forever|until it succeeds): /;
 
 /** Returns true if the service could not start or has crashed. */
-export const hasServiceFailed = ({ state, message }: Pick<Service, 'state' | 'message'>): boolean =>
-  state === 'Failed' || (state === 'Waiting' && restarts.test(message));
+export const hasServiceFailed = ({ state, message }: Pick<TalosService, 'state' | 'message'>): boolean =>
+  state === 'Failed' || (state === 'Waiting' && restartMessagePattern.test(message));
 
 /** Returns the state in lower case, or "failed" for a service that has crashed. */
-export const formatServiceState = (service: Service): string =>
+export const formatServiceState = (service: TalosService): string =>
   hasServiceFailed(service) ? 'failed' : service.state.toLowerCase();
 
 /** Talos appends the end of the log to an exit event. A multi-line one is usage text or a stack trace. */
-const longLog = / \(last log ".*\\n.*\\n.*/;
+const multilineLogPattern = / \(last log ".*\\n.*\\n.*/;
 
 /** Returns the service's last event without the text that Talos wraps around a process error. */
-export const formatLastEvent = ({ message }: Pick<Service, 'message'>): string =>
+export const formatLastEvent = ({ message }: Pick<TalosService, 'message'>): string =>
   message
-    .replace(restarts, '')
+    .replace(restartMessagePattern, '')
     .replace(/^.*?task "[^"]*" failed: /, '')
-    .replace(longLog, '');
+    .replace(multilineLogPattern, '');
 
-function reasonOfService(service: Service): HealthReason {
+function toServiceReason(service: TalosService): HealthReason {
   const { id, state } = service;
   const key = `service ${id} ${state}`;
   const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
   const lastEvent = formatLastEvent(service);
   if (lastEvent.startsWith(`${state} `)) return { key, short, text: `${short}${lastEvent.slice(state.length)}` };
-  return healthReason(key, short, lastEvent || null);
+  return createHealthReason(key, short, lastEvent || null);
 }
 
 /** Returns e.g. "kubelet failed: exit code 1" for a service that is not up. */
-export const serviceReason = (service: Service): string => reasonOfService(service).text;
+export const describeServiceProblem = (service: TalosService): string => toServiceReason(service).text;
 
 /** Something that is wrong with a machine. The node list only names it, and the doctor gives the remedy. */
-export type Sign =
+export type NodeSymptom =
   | { readonly kind: 'stage'; readonly stage: string }
-  | { readonly kind: 'service'; readonly service: Service }
+  | { readonly kind: 'service'; readonly service: TalosService }
   | { readonly kind: 'condition'; readonly name: string; readonly reason: string }
   | { readonly kind: 'not ready' | 'kubernetes' }
   | { readonly kind: 'clock'; readonly offset: string };
 
 /** If the service list already gives the same reason, it is not repeated. */
-const isNamed = (reason: string, down: readonly Service[]): boolean =>
+const isCoveredByServices = (reason: string, down: readonly TalosService[]): boolean =>
   reason.split(', ').every((part) => down.some(({ id }) => part.startsWith(`${id} `)));
 
 /** Lists everything that the live view shows to be wrong with a responding machine. All assessments use it. */
-export function listSymptoms(node: NodeRecord): readonly Sign[] {
-  const status = lastValue(node.facts.machineStatus);
-  const down = (lastValue(node.facts.services) ?? []).filter(isDown);
-  const waits = status && !status.ready ? status.unmetConditions : [];
-  const conditions = waits.filter(({ name, reason }) => name !== 'services' || !isNamed(reason, down));
-  const clock = clockOffset(node);
-  const isOther = status !== null && status.stage !== 'running';
-  const isMute = !isOther && status?.ready === false && conditions.length + down.length === 0;
+export function listSymptoms(node: NodeRecord): readonly NodeSymptom[] {
+  const status = getLastValue(node.facts.machineStatus);
+  const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
+  const unmet = status && !status.ready ? status.unmetConditions : [];
+  const conditions = unmet.filter(({ name, reason }) => name !== 'services' || !isCoveredByServices(reason, down));
+  const clock = describeClockSkew(node);
+  const isOtherStage = status !== null && status.stage !== 'running';
+  const isUnexplained = !isOtherStage && status?.ready === false && conditions.length + down.length === 0;
   return [
-    ...(isOther ? [{ kind: 'stage', stage: status.stage } as const] : []),
+    ...(isOtherStage ? [{ kind: 'stage', stage: status.stage } as const] : []),
     ...down.map((service) => ({ kind: 'service', service }) as const),
     ...conditions.map((one) => ({ kind: 'condition', ...one }) as const),
-    ...(isMute ? [{ kind: 'not ready' } as const] : []),
-    ...(lastValue(node.facts.kubernetes)?.ready === false ? [{ kind: 'kubernetes' } as const] : []),
+    ...(isUnexplained ? [{ kind: 'not ready' } as const] : []),
+    ...(getLastValue(node.facts.kubernetes)?.ready === false ? [{ kind: 'kubernetes' } as const] : []),
     ...(clock === null ? [] : [{ kind: 'clock', offset: clock } as const]),
   ];
 }
 
 /** The text is kept short for the node list. */
-function reasonOfSign(sign: Sign): HealthReason {
-  switch (sign.kind) {
+function toSymptomReason(symptom: NodeSymptom): HealthReason {
+  switch (symptom.kind) {
     case 'stage':
-      return healthReason(`stage ${sign.stage}`, `stage ${sign.stage}`);
+      return createHealthReason(`stage ${symptom.stage}`, `stage ${symptom.stage}`);
     case 'service':
-      return reasonOfService(sign.service);
+      return toServiceReason(symptom.service);
     case 'condition':
-      return healthReason(`condition ${sign.name}`, sign.name, sign.reason);
+      return createHealthReason(`condition ${symptom.name}`, symptom.name, symptom.reason);
     case 'clock':
-      return healthReason(sign.kind, `clock ${sign.offset}`);
+      return createHealthReason(symptom.kind, `clock ${symptom.offset}`);
     case 'kubernetes':
-      return healthReason(sign.kind, 'not ready in Kubernetes');
+      return createHealthReason(symptom.kind, 'not ready in Kubernetes');
     case 'not ready':
-      return healthReason(sign.kind, 'not ready');
+      return createHealthReason(symptom.kind, 'not ready');
   }
 }
 
 /** These failures are on the client's side, so the nodes may be fine. */
-const faultsOfTheView: readonly FailureKind[] = [
+const clientSideFailureKinds: readonly FailureKind[] = [
   'talosctl-missing',
   'jump-host',
   'endpoint',
@@ -160,32 +160,32 @@ const faultsOfTheView: readonly FailureKind[] = [
 ];
 
 /** Returns true if the failure prevents reading any node, whatever its state. */
-export function isOfTheView({ kind }: Failure): boolean {
-  return faultsOfTheView.includes(kind);
+export function isClientSideFailure({ kind }: Failure): boolean {
+  return clientSideFailureKinds.includes(kind);
 }
 
 /** Reports data that a responding node no longer returns. The old value is kept, but is not reliable. */
-function unreadReasons({ contact, facts }: NodeRecord): HealthReason[] {
+function listReadErrorReasons({ contact, facts }: NodeRecord): HealthReason[] {
   if (contact.failures > 0) return [];
-  if (facts.services.status === 'loading') return [healthReason('loading', 'still loading')];
+  if (facts.services.status === 'loading') return [createHealthReason('loading', 'still loading')];
   const readings = { 'machine status': facts.machineStatus, services: facts.services };
   return Object.entries(readings).flatMap(([name, loaded]) => {
     const error = getLoadError(loaded);
     return error && error.kind !== 'permission'
-      ? [healthReason(`unread ${name}`, `${name} cannot be read`, error.message)]
+      ? [createHealthReason(`unread ${name}`, `${name} cannot be read`, error.message)]
       : [];
   });
 }
 
 /** The age of the data is ignored, because stale data already shows up as a read error. */
-export function nodeAssessment(node: NodeRecord): Assessment {
+export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const { contact, facts } = node;
-  if (isSilent(node)) {
-    const isOurs = contact.error !== null && isOfTheView(contact.error);
+  if (isUnresponsive(node)) {
+    const isClientSide = contact.error !== null && isClientSideFailure(contact.error);
     const reasons = [{ key: 'contact', short: 'not responding', text: contact.error?.message ?? 'is not responding' }];
-    return { health: isOurs ? 'unknown' : 'unhealthy', reasons };
+    return { health: isClientSide ? 'unknown' : 'unhealthy', reasons };
   }
-  const status = lastValue(facts.machineStatus);
+  const status = getLastValue(facts.machineStatus);
   if (!status && !isNotAllowed(facts.machineStatus)) {
     const error = contact.error ?? getLoadError(facts.machineStatus);
     return {
@@ -195,15 +195,15 @@ export function nodeAssessment(node: NodeRecord): Assessment {
   }
   const problem = getApiServerProblem(node);
   // All problems share one key, because a server in a crash loop alternates between them.
-  const ofServer = problem ? [healthReason('api server', ...describeApiServerProblem(problem))] : [];
+  const apiReasons = problem ? [createHealthReason('api server', ...describeApiServerProblem(problem))] : [];
   const isUnread = problem?.kind === 'unread';
-  const degraded = [...listSymptoms(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];
-  const unread = [...unreadReasons(node), ...(isUnread ? ofServer : [])];
+  const degraded = [...listSymptoms(node).map(toSymptomReason), ...(isUnread ? [] : apiReasons)];
+  const unread = [...listReadErrorReasons(node), ...(isUnread ? apiReasons : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };
 }
 
 export function assessNode(node: NodeRecord): HealthVerdict {
-  const { health, reasons } = nodeAssessment(node);
+  const { health, reasons } = assessNodeInDetail(node);
   return { health, reasons: reasons.map(({ text }) => text) };
 }

@@ -4,7 +4,7 @@ import { getNodeIdentity } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Describes what a command or a Kubernetes request does. */
-export type Deed =
+export type AuditedOperation =
   /** `version` is the image's tag, or null if the tag is not a version. */
   | { readonly kind: 'upgrade'; readonly version: string | null }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
@@ -28,7 +28,7 @@ export type Deed =
     };
 
 /** One change that was made with this program, from its audit log. */
-export type PastChange = Deed & {
+export type PastChange = AuditedOperation & {
   /** The start and the end are in epoch milliseconds. The end is null if none was recorded. */
   readonly at: number;
   readonly endedAt: number | null;
@@ -63,7 +63,7 @@ export interface AuditLine {
 }
 
 /** These are the stored values of `outcome`. Any other text is a display message and leaves the result unknown. */
-export const outcomes = {
+export const auditOutcomes = {
   begun: 'begun',
   done: 'done',
   exited: (code: number): string => `exit code ${code}`,
@@ -71,11 +71,12 @@ export const outcomes = {
 } as const;
 
 function parseOutcome(outcome: string): PastChange['end'] {
-  if (outcome === outcomes.done || outcome === outcomes.exited(0)) return 'succeeded';
+  if (outcome === auditOutcomes.done || outcome === auditOutcomes.exited(0)) return 'succeeded';
   return /^(?:exit code \d|not started: )/.test(outcome) ? 'failed' : 'unknown';
 }
 
-const isAddressing = (word: string | undefined): boolean => ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
+const isAddressFlag = (word: string | undefined): boolean =>
+  ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
 
 /** Returns every value of `--flag VALUE` and `--flag=VALUE`. */
 const getFlagValues = (args: readonly string[], flag: string): readonly string[] =>
@@ -84,9 +85,10 @@ const getFlagValues = (args: readonly string[], flag: string): readonly string[]
     return word.startsWith(`${flag}=`) ? [word.slice(flag.length + 1)] : [];
   });
 
-const isOn = (args: readonly string[], flag: string): boolean => args.includes(flag) || args.includes(`${flag}=true`);
+const isFlagSet = (args: readonly string[], flag: string): boolean =>
+  args.includes(flag) || args.includes(`${flag}=true`);
 
-function resetIn(args: readonly string[]): Deed {
+function parseReset(args: readonly string[]): AuditedOperation {
   const labels = getFlagValues(args, '--system-labels-to-wipe').flatMap((value) => value.split(','));
   const wipesSystem = !getFlagValues(args, '--wipe-mode').includes('user-disks');
   // Without labels, Talos wipes the whole system disk.
@@ -98,7 +100,7 @@ function resetIn(args: readonly string[]): Deed {
   };
 }
 
-function configurationIn(args: readonly string[], { summary }: AuditLine): Deed {
+function parseConfigure(args: readonly string[], { summary }: AuditLine): AuditedOperation {
   const [mode = 'auto'] = getFlagValues(args, '--mode');
   const seconds = /^(\d+)s$/.exec(getFlagValues(args, '--timeout')[0] ?? '')?.[1];
   return {
@@ -109,14 +111,14 @@ function configurationIn(args: readonly string[], { summary }: AuditLine): Deed 
   };
 }
 
-const reads = ['support', 'kubeconfig', 'config', 'image pull'];
+const readOnlyCommands = ['support', 'kubeconfig', 'config', 'image pull'];
 
-function deedIn(args: readonly string[], line: AuditLine): Deed {
+function parseOperation(args: readonly string[], line: AuditLine): AuditedOperation {
   const { member = null, hosts = [] } = line;
   const [command, verb] = args;
   if (command === 'etcd' && verb === 'snapshot') return { kind: 'read', isSnapshot: true };
-  const isRead = reads.includes(command ?? '') || reads.includes(`${command} ${verb}`);
-  if (isRead || isOn(args, '--dry-run')) return { kind: 'read' };
+  const isRead = readOnlyCommands.includes(command ?? '') || readOnlyCommands.includes(`${command} ${verb}`);
+  if (isRead || isFlagSet(args, '--dry-run')) return { kind: 'read' };
   switch (command) {
     case 'upgrade': {
       const [image = ''] = getFlagValues(args, '--image');
@@ -127,11 +129,11 @@ function deedIn(args: readonly string[], line: AuditLine): Deed {
     case 'rollback':
       return { kind: command };
     case 'reset':
-      return resetIn(args);
+      return parseReset(args);
     case 'apply-config':
     case 'patch':
-      if (isOn(args, '--insecure')) return { kind: 'install' };
-      return configurationIn(args, line);
+      if (isFlagSet(args, '--insecure')) return { kind: 'install' };
+      return parseConfigure(args, line);
     case 'upgrade-k8s':
       return { kind: 'manifests' };
     case 'bootstrap':
@@ -143,16 +145,16 @@ function deedIn(args: readonly string[], line: AuditLine): Deed {
   }
 }
 
-function isRestart(deed: Deed, args: readonly string[]): boolean {
-  if (deed.kind === 'upgrade') return !isOn(args, '--no-reboot');
-  if (deed.kind === 'reset') return isOn(args, '--reboot');
-  if (deed.kind === 'configure') return deed.mode === 'reboot';
-  return deed.kind === 'reboot' || deed.kind === 'rollback' || deed.kind === 'install';
+function isRestart(operation: AuditedOperation, args: readonly string[]): boolean {
+  if (operation.kind === 'upgrade') return !isFlagSet(args, '--no-reboot');
+  if (operation.kind === 'reset') return isFlagSet(args, '--reboot');
+  if (operation.kind === 'configure') return operation.mode === 'reboot';
+  return operation.kind === 'reboot' || operation.kind === 'rollback' || operation.kind === 'install';
 }
 
-type Meaning = Deed & Pick<PastChange, 'restarts' | 'waits' | 'what'>;
+type ParsedOperation = AuditedOperation & Pick<PastChange, 'restarts' | 'waits' | 'what'>;
 
-function requestIn([method, path = '', body = '']: readonly string[]): Meaning | null {
+function parseKubernetesRequest([method, path = '', body = '']: readonly string[]): ParsedOperation | null {
   const [, kind, name = '', , pod] = path.split('/').slice(2);
   const request = { name, restarts: false, waits: false };
   if (method === 'DELETE' && kind === 'nodes') {
@@ -166,18 +168,18 @@ function requestIn([method, path = '', body = '']: readonly string[]): Meaning |
   return { ...request, kind: 'evict', name: `${name}/${pod}`, what: `pod ${name}/${pod} evicted` };
 }
 
-function commandIn(line: AuditLine): Meaning {
-  const args = line.what.slice(1).filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
-  const deed = deedIn(args, line);
+function parseCommand(line: AuditLine): ParsedOperation {
+  const args = line.what.slice(1).filter((word, at, all) => !isAddressFlag(word) && !isAddressFlag(all[at - 1]));
+  const operation = parseOperation(args, line);
   return {
-    ...deed,
-    restarts: isRestart(deed, args),
-    waits: (deed.kind === 'upgrade' || deed.kind === 'reboot') && !args.includes('--wait=false'),
+    ...operation,
+    restarts: isRestart(operation, args),
+    waits: (operation.kind === 'upgrade' || operation.kind === 'reboot') && !args.includes('--wait=false'),
     what: `${args.join(' ')}${line.member === undefined ? '' : ` (${line.member})`}`,
   };
 }
 
-export interface WhichCluster {
+export interface ClusterSelector {
   /** This is null if the talosconfig has no CA, as with Omni. */
   readonly clusterKey: string | null;
   /** The context's name, and the cluster's own name if that is known. */
@@ -185,7 +187,7 @@ export interface WhichCluster {
 }
 
 /** A line without a key belongs to the next cluster that logged under its name, or else to the name's current owner. */
-function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: WhichCluster): readonly AuditLine[] {
+function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: ClusterSelector): readonly AuditLine[] {
   const nextKey = new Map<string, string>();
   const isOwn = (line: AuditLine): boolean => {
     if (line.clusterKey !== undefined) nextKey.set(line.cluster, line.clusterKey);
@@ -196,26 +198,26 @@ function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: 
 }
 
 /** Returns the changes of one cluster with their outcomes, oldest first. */
-export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): readonly PastChange[] {
+export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSelector): readonly PastChange[] {
   const changes: PastChange[] = [];
-  const begun = new Map<string, number>();
+  const startIndexes = new Map<string, number>();
   for (const line of filterClusterLines(lines, cluster)) {
     const { at, node, machine = null, clusterKey = null } = line;
     // A resumed step ends in another process, so only the command can link an end to its start.
     const command = JSON.stringify([node, line.what]);
-    const index = begun.get(command) ?? -1;
+    const index = startIndexes.get(command) ?? -1;
     const change = changes[index];
-    if (line.outcome === outcomes.begun) {
-      const meaning = requestIn(line.what) ?? commandIn(line);
-      begun.set(command, changes.length);
-      changes.push({ ...meaning, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
+    if (line.outcome === auditOutcomes.begun) {
+      const parsed = parseKubernetesRequest(line.what) ?? parseCommand(line);
+      startIndexes.set(command, changes.length);
+      changes.push({ ...parsed, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
     } else if (change) changes[index] = { ...change, endedAt: at, end: parseOutcome(line.outcome) };
   }
   return changes;
 }
 
 /** The finder accepts a machine's listed address or any other address that it has. */
-export function machineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
+export function createMachineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
   const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [toCanonicalHost(one), node] as const));
   const byOther = new Map(others);
   const byListed = new Map(nodes.map((node) => [node.address, node]));
@@ -227,27 +229,27 @@ export function machineFinder(nodes: readonly NodeRecord[]): (address: string) =
  * machine whose address now belongs to another, and old lines about an unlisted address, which may come from another
  * cluster of the same name.
  */
-export function placeChanges(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
-  const machineAt = machineFinder(nodes);
+export function mapChangesToNodes(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
+  const findMachine = createMachineFinder(nodes);
   const byId = new Map(nodes.map((node) => [getNodeIdentity(node), node]));
   return changes.flatMap((change): PastChange[] => {
     if (change.node === null) return [change];
     const same = change.machine === null ? undefined : byId.get(change.machine);
-    const there = same ?? machineAt(change.node);
-    if (!there) return change.clusterKey === null ? [] : [change];
-    const isReplaced = !same && change.machine !== null && getNodeIdentity(there) !== null;
+    const current = same ?? findMachine(change.node);
+    if (!current) return change.clusterKey === null ? [] : [change];
+    const isReplaced = !same && change.machine !== null && getNodeIdentity(current) !== null;
     // A member stays removed, regardless of which machine removed it.
-    return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: there.address }];
+    return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: current.address }];
   });
 }
 
 export const maxStepDurationMs = 30 * minuteMs;
 /** A configuration is dated by the machine's clock, but a command by this computer's. */
-const clockErrorMs = 20_000;
+const clockToleranceMs = 20_000;
 
 /** Returns true if this change gave the machine a new configuration at the given time. */
-export function explainsConfiguration(change: PastChange, address: string, at: number): boolean {
-  const isAround = (from: number, to: number): boolean => at > from - clockErrorMs && at < to + clockErrorMs;
+export function isCauseOfConfigUpdate(change: PastChange, address: string, at: number): boolean {
+  const isAround = (from: number, to: number): boolean => at > from - clockToleranceMs && at < to + clockToleranceMs;
   if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + maxStepDurationMs);
   if (change.node !== address) return false;
   if (change.kind === 'install') return isAround(change.at, change.at + maxStepDurationMs);

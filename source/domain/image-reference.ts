@@ -13,7 +13,7 @@ export interface ImageReference {
 }
 
 /** Describes an installer whose name reveals its content: an Image Factory image or Sidero Labs' default one. */
-export interface Installer {
+export interface InstallerImageInfo {
   /** The schematic ID, or null for the default image. */
   readonly schematic: string | null;
   /** An example is "metal-installer-secureboot". */
@@ -25,17 +25,17 @@ export interface Installer {
 }
 
 /** This is the hash of the schematic without extensions, kernel arguments or overlay. */
-export const emptySchematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
+export const vanillaSchematicId = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 const maxReferenceLength = 512;
 /** These patterns follow the grammar in reference.go of the distribution project. */
-const component = /[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/.source;
-const host =
+const pathComponentRegexSource = /[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/.source;
+const hostRegexSource =
   /(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?(?:\.[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?)*|\[[0-9a-fA-F:]+\])(?::\d+)?/
     .source;
-const registryPattern = new RegExp(`^${host}$`);
-const remainder = new RegExp(
-  `^(${component}(?:/${component})*)(?::([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}))?(?:@([a-z0-9]+(?:[+._-][a-z0-9]+)*:[0-9a-f]{32,128}))?$`,
+const registryPattern = new RegExp(`^${hostRegexSource}$`);
+const repositoryTagPattern = new RegExp(
+  `^(${pathComponentRegexSource}(?:/${pathComponentRegexSource})*)(?::([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}))?(?:@([a-z0-9]+(?:[+._-][a-z0-9]+)*:[0-9a-f]{32,128}))?$`,
 );
 
 /** Returns null for an invalid reference, e.g. one with a URL scheme, spaces or capitals in its path. */
@@ -46,7 +46,8 @@ export function parseImage(text: string): ImageReference | null {
   // As in Docker, the first part is a registry if it has a dot or a port, or is "localhost".
   const hasRegistry = /[.:]/.test(first) || first === 'localhost';
   if (hasRegistry && !registryPattern.test(first)) return null;
-  const [, repository, tag = null, digest = null] = remainder.exec(hasRegistry ? text.slice(slash + 1) : text) ?? [];
+  const [, repository, tag = null, digest = null] =
+    repositoryTagPattern.exec(hasRegistry ? text.slice(slash + 1) : text) ?? [];
   if (repository === undefined) return null;
   return { registry: hasRegistry ? first : null, repository, tag, digest };
 }
@@ -57,29 +58,29 @@ export function formatImage({ registry, repository, tag, digest }: ImageReferenc
   return `${name}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;
 }
 
-const installerName = /^(?:([a-z0-9-]+)-)?installer(-secureboot)?$/;
-const schematicPattern = /^[0-9a-f]{64}$/;
+const installerNamePattern = /^(?:([a-z0-9-]+)-)?installer(-secureboot)?$/;
+const schematicIdPattern = /^[0-9a-f]{64}$/;
 
 /**
  * Returns null for a custom image. Factory images are named ".../NAME/SCHEMATIC", and the default image and its mirrors
  * ".../siderolabs/installer".
  */
-export function parseInstallerName({ repository }: ImageReference): Installer | null {
+export function parseInstallerName({ repository }: ImageReference): InstallerImageInfo | null {
   const parts = repository.split('/');
   const [last = '', before = ''] = parts.reverse();
   if (before === 'siderolabs' && last === 'installer') {
     return { schematic: null, name: last, platform: null, secureBoot: false, isStock: true };
   }
-  const match = schematicPattern.test(last) ? installerName.exec(before) : null;
+  const match = schematicIdPattern.test(last) ? installerNamePattern.exec(before) : null;
   if (!match) return null;
   const [name, platform = null, suffix] = match;
   return { schematic: last, name, platform, secureBoot: suffix !== undefined, isStock: false };
 }
 
 /** Returns the schematic ID that ends the repository, even in a copy such as "registry.lan/talos/ID", or null. */
-export function schematicIn({ repository }: ImageReference): string | null {
+export function findSchematicId({ repository }: ImageReference): string | null {
   const last = repository.split('/').at(-1) ?? '';
-  return schematicPattern.test(last) ? last : null;
+  return schematicIdPattern.test(last) ? last : null;
 }
 
 /** Returns everything before NAME/SCHEMATIC, e.g. "harbor.lan:8443/talos". */
@@ -88,7 +89,7 @@ export function getFactoryLocation({ registry, repository }: ImageReference): st
   return [...(registry === null ? [] : [registry]), ...path].join('/');
 }
 
-export const publicFactory = 'factory.talos.dev';
+export const publicFactoryHost = 'factory.talos.dev';
 
 /** At least one of `version` and `image` is set. */
 export interface UpgradeTarget {

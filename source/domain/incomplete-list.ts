@@ -1,18 +1,18 @@
 import { toCanonicalHost } from './address.ts';
-import { isSameKubernetesNode, type KubernetesMachine, type Member } from './kubernetes-nodes.ts';
-import { type Loaded, lastValue } from './loaded.ts';
+import { type DiscoveryMember, isSameKubernetesNode, type KubernetesMachine } from './kubernetes-nodes.ts';
+import { getLastValue, type Loaded } from './loaded.ts';
 import { getNodeIdentity } from './machine.ts';
-import { type NodeRecord, nodeName, roleOfNode } from './node.ts';
+import { getNodeRole, type NodeRecord, nodeName } from './node.ts';
 
 /** The sets are built once, because large clusters run this test for every node, many times. */
-function createMemberMatcher(members: readonly Member[]): (node: NodeRecord) => boolean {
+function createMemberMatcher(members: readonly DiscoveryMember[]): (node: NodeRecord) => boolean {
   const identities = new Set<string | null>(members.map(({ nodeId }) => nodeId));
   const hosts = new Set(members.flatMap(({ addresses }) => addresses.map(toCanonicalHost)));
   return (node) => identities.has(getNodeIdentity(node)) || hosts.has(toCanonicalHost(node.address));
 }
 
 /** If Kubernetes was read, its list is authoritative, because it includes every worker. */
-function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMachine[]): string | null {
+function describeMissingMachine(nodes: readonly NodeRecord[], machines: readonly KubernetesMachine[]): string | null {
   const missing = machines.find((machine) => !nodes.some((node) => isSameKubernetesNode(node, machine)));
   if (!missing) return null;
   return `Kubernetes also lists ${missing.name}${missing.ready ? '' : ', which is not ready'}`;
@@ -24,14 +24,14 @@ function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMa
  */
 export function explainIncompleteList(
   nodes: readonly NodeRecord[],
-  list: Loaded<readonly Member[]>,
+  list: Loaded<readonly DiscoveryMember[]>,
   kubernetes: Loaded<readonly KubernetesMachine[]>,
 ): string | null {
-  const members = lastValue(list);
-  const machines = lastValue(kubernetes);
+  const members = getLastValue(list);
+  const machines = getLastValue(kubernetes);
   const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
   if (isChosen) return null;
-  if (machines !== null) return missingIn(nodes, machines);
+  if (machines !== null) return describeMissingMachine(nodes, machines);
   // With discovery on, a node lists at least itself, so an empty list means that the user turned it off.
   if (members === null || members.length === 0) return null;
   const isListed = createMemberMatcher(members);
@@ -47,16 +47,16 @@ export function explainIncompleteList(
  */
 export function explainUncertainList(
   nodes: readonly NodeRecord[],
-  list: Loaded<readonly Member[]>,
+  list: Loaded<readonly DiscoveryMember[]>,
   kubernetes: Loaded<unknown>,
 ): string | null {
   const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
-  const hasWorkers = nodes.some((node) => roleOfNode(node) === 'worker');
-  const isHeard = nodes.some(({ contact }) => contact.state === 'answering');
-  if (!isChosen && lastValue(list)?.length === 0 && lastValue(kubernetes) === null)
+  const hasWorkers = nodes.some((node) => getNodeRole(node) === 'worker');
+  const hasResponse = nodes.some(({ contact }) => contact.state === 'answering');
+  if (!isChosen && getLastValue(list)?.length === 0 && getLastValue(kubernetes) === null)
     return 'Talos discovery lists no members';
-  if (isChosen || hasWorkers || !isHeard || kubernetes.status !== 'failed') return null;
-  return lastValue(list) === null
+  if (isChosen || hasWorkers || !hasResponse || kubernetes.status !== 'failed') return null;
+  return getLastValue(list) === null
     ? 'neither the Talos members nor the Kubernetes nodes can be read'
     : 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read';
 }

@@ -7,7 +7,7 @@ import { compareVersions } from './versions.ts';
  * the default and reboots (docs/dev/talos.md, "Boot entries").
  */
 
-export interface VersionBoot {
+export interface BootRecord {
   readonly at: number;
   /** This is null if the version was not observed. */
   readonly version: string | null;
@@ -23,60 +23,60 @@ export interface UnbootedUpgrade {
 }
 
 /** The installations on a machine's disk, according to this program's records. */
-export interface Installations {
+export interface DiskInstallations {
   /** The version of the inactive installation, or null if it is unknown. */
   readonly other: string | null;
   readonly upgrade: UnbootedUpgrade | null;
 }
 
-interface Replayed extends Installations {
+interface ReplayState extends DiskInstallations {
   readonly running: string | null;
 }
 
-const nothingKnown: Replayed = { running: null, other: null, upgrade: null };
+const initialReplayState: ReplayState = { running: null, other: null, upgrade: null };
 
-const sameBootMs = 60_000;
+const sameBootToleranceMs = 60_000;
 
-function afterChange(known: Replayed, change: PastChange): Replayed {
+function replayChange(state: ReplayState, change: PastChange): ReplayState {
   const hasFailed = change.end === 'failed';
   if (change.kind === 'upgrade') {
     const { version, at } = change;
     // An upgrade that did not succeed may or may not have replaced the other installation.
     const other = change.end === 'succeeded' ? version : null;
     // If the previous upgrade was never observed to boot, the running version is unknown.
-    const running = known.upgrade && !known.upgrade.hasFailed ? null : known.running;
+    const running = state.upgrade && !state.upgrade.hasFailed ? null : state.running;
     return { running, other, upgrade: version === null ? null : { version, at, hasFailed, boots: [] } };
   }
-  if (hasFailed) return known;
-  if (change.kind === 'rollback') return { ...known, upgrade: null };
+  if (hasFailed) return state;
+  if (change.kind === 'rollback') return { ...state, upgrade: null };
   const isWiped = change.kind === 'install' || (change.kind === 'reset' && !change.keepsConfiguration);
-  return isWiped ? nothingKnown : known;
+  return isWiped ? initialReplayState : state;
 }
 
-function afterBoot({ running, other, upgrade }: Replayed, { at, version }: VersionBoot): Replayed {
-  const open = upgrade && upgrade.version !== version ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
-  if (version === null || version === running) return { running, other, upgrade: open };
+function replayBoot({ running, other, upgrade }: ReplayState, { at, version }: BootRecord): ReplayState {
+  const unbooted = upgrade && upgrade.version !== version ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
+  if (version === null || version === running) return { running, other, upgrade: unbooted };
   // If neither recorded version runs, somebody else upgraded the machine from an unknown version.
   const isExplained = other === null || other === version;
   const left = running === null && !isExplained ? other : isExplained ? running : null;
-  return { running: version, other: left, upgrade: open };
+  return { running: version, other: left, upgrade: unbooted };
 }
 
 /** Replays one machine's changes and its boots from the timeline, up to the `current` boot. */
 export function inferInstallations(
   changes: readonly PastChange[],
-  boots: readonly VersionBoot[],
-  current: VersionBoot,
-): Installations {
-  const earlier = boots.filter(({ at }) => at < current.at - sameBootMs);
+  boots: readonly BootRecord[],
+  current: BootRecord,
+): DiskInstallations {
+  const earlier = boots.filter(({ at }) => at < current.at - sameBootToleranceMs);
   const { other, upgrade } = [...changes, ...earlier, current]
     .toSorted((a, b) => a.at - b.at)
-    .reduce((known, one) => ('kind' in one ? afterChange(known, one) : afterBoot(known, one)), nothingKnown);
+    .reduce((state, one) => ('kind' in one ? replayChange(state, one) : replayBoot(state, one)), initialReplayState);
   return { other, upgrade };
 }
 
 /** Explains why the next boot may start a different version from the running one. */
-export interface NextBoot {
+export interface NextBootVersion {
   readonly version: string;
   /**
    * - `did not boot`: the version is the default, but the machine came back without it.
@@ -96,11 +96,11 @@ function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpg
 export function predictNextBoot(
   running: string,
   defaultVersion: string | null,
-  { upgrade }: Installations,
-): NextBoot | null {
+  { upgrade }: DiskInstallations,
+): NextBootVersion | null {
   if (defaultVersion === null) {
-    const isOpen = upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
-    return isOpen ? { version: upgrade.version, state: 'default unknown' } : null;
+    const isUnresolved = upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
+    return isUnresolved ? { version: upgrade.version, state: 'default unknown' } : null;
   }
   if (defaultVersion === running) return null;
   if (upgrade?.version !== defaultVersion) return { version: defaultVersion, state: 'either' };

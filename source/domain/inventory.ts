@@ -1,31 +1,36 @@
 import { toCanonicalHost } from './address.ts';
 import { type AddressHints, rankAddresses } from './choose-address.ts';
 import { findEtcdMemberId } from './etcd.ts';
-import { getKubernetesName, isDiscoveryPartial, type Lists, onlyInKubernetes } from './kubernetes-nodes.ts';
-import { lastValue } from './loaded.ts';
+import {
+  getKubernetesName,
+  isDiscoveryPartial,
+  listKubernetesOnlyNodes,
+  type MembershipLists,
+} from './kubernetes-nodes.ts';
+import { getLastValue } from './loaded.ts';
 import { getNodeIdentity } from './machine.ts';
-import { type NodeRecord, type NodeSource, newNode, type Role, triesUntilUnhealthy } from './node.ts';
+import { createNodeRecord, failureThreshold, type NodeRecord, type NodeRole, type NodeSource } from './node.ts';
 import { compareNames } from './order.ts';
 
-export interface Nodes {
+export interface NodeInventory {
   readonly ids: readonly string[];
   readonly byId: Readonly<Record<string, NodeRecord>>;
 }
 
 /** The addresses are normalised hosts (see address.ts). */
-interface Announcement {
+interface ListedMachine {
   readonly source: NodeSource;
   readonly hostname: string | null;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   readonly addresses: readonly string[];
   readonly nodeId: string | null;
   readonly memberId: string | null;
 }
 
-function announcements(lists: Lists): readonly Announcement[] {
+function collectListedMachines(lists: MembershipLists): readonly ListedMachine[] {
   const { members, etcdMembers } = lists;
   const discovered = (members ?? []).map(
-    ({ addresses, ...member }): Announcement => ({
+    ({ addresses, ...member }): ListedMachine => ({
       ...member,
       source: 'members',
       addresses: addresses.map(toCanonicalHost),
@@ -33,7 +38,7 @@ function announcements(lists: Lists): readonly Announcement[] {
     }),
   );
   const inEtcd = (etcdMembers ?? []).map(
-    (member): Announcement => ({
+    (member): ListedMachine => ({
       source: 'etcd',
       hostname: member.hostname || null,
       role: 'controlplane',
@@ -42,10 +47,10 @@ function announcements(lists: Lists): readonly Announcement[] {
       memberId: member.id,
     }),
   );
-  const rank = (a: Announcement): string => `${a.role === 'controlplane' ? 0 : 1} ${a.hostname ?? ''}`;
-  const byRank = (a: Announcement, b: Announcement): number => compareNames(rank(a), rank(b));
-  const inKubernetes = onlyInKubernetes(lists).map(
-    ({ name, role, addresses }): Announcement => ({
+  const rank = (a: ListedMachine): string => `${a.role === 'controlplane' ? 0 : 1} ${a.hostname ?? ''}`;
+  const byRank = (a: ListedMachine, b: ListedMachine): number => compareNames(rank(a), rank(b));
+  const inKubernetes = listKubernetesOnlyNodes(lists).map(
+    ({ name, role, addresses }): ListedMachine => ({
       source: 'kubernetes',
       hostname: name,
       role,
@@ -58,7 +63,7 @@ function announcements(lists: Lists): readonly Announcement[] {
 }
 
 /** Detects an endpoint whose address is not a machine's own, e.g. a virtual IP or a load balancer. */
-function isStandIn(node: NodeRecord, lists: Lists): boolean {
+function isProxyEndpoint(node: NodeRecord, lists: MembershipLists): boolean {
   const onlyEndpoint = node.sources.length === 1 && node.sources[0] === 'endpoint';
   const members = lists.members ?? [];
   if (!onlyEndpoint || members.length === 0) return false;
@@ -70,7 +75,7 @@ function isStandIn(node: NodeRecord, lists: Lists): boolean {
 }
 
 /** Returns the hosts that several machines list. */
-function sharedHosts({ members, etcdMembers }: Lists): ReadonlySet<string> {
+function findSharedHosts({ members, etcdMembers }: MembershipLists): ReadonlySet<string> {
   const seen = new Map<string, string>();
   const shared = new Set<string>();
   const note = (host: string, machine: string): void => {
@@ -84,11 +89,11 @@ function sharedHosts({ members, etcdMembers }: Lists): ReadonlySet<string> {
 }
 
 /** Nodes that the user named or that respond show which networks are reachable. */
-export function addressHints(nodes: readonly NodeRecord[], lists: Lists): AddressHints {
+export function buildAddressHints(nodes: readonly NodeRecord[], lists: MembershipLists): AddressHints {
   const named = nodes.filter(isNamedByUser);
   const near = named.length > 0 ? named : nodes.filter(isReachable);
   return {
-    shared: sharedHosts(lists),
+    shared: findSharedHosts(lists),
     etcdHosts: new Set((lists.etcdMembers ?? []).flatMap(({ hosts }) => hosts.map(toCanonicalHost))),
     near: [...new Set(near.map(({ address }) => toCanonicalHost(address)))].slice(0, maxNearbyHosts),
   };
@@ -100,10 +105,10 @@ const maxNearbyHosts = 32;
 const isReachable = ({ contact, sources }: NodeRecord): boolean =>
   contact.state === 'answering' || sources.includes('endpoint');
 
-function isSame(
+function isSameMachine(
   node: NodeRecord,
-  listed: Announcement,
-  lists: Lists,
+  listed: ListedMachine,
+  lists: MembershipLists,
   { shared }: Pick<AddressHints, 'shared'>,
 ): boolean {
   const identity = getNodeIdentity(node);
@@ -117,11 +122,11 @@ function isSame(
 }
 
 /** Host names are case-insensitive. */
-function getNormalizedHostname({ hostname }: Announcement): string | null {
+function getNormalizedHostname({ hostname }: ListedMachine): string | null {
   return hostname === null ? null : toCanonicalHost(hostname);
 }
 
-function withAnnouncement(node: NodeRecord, listed: Announcement, isFirst: boolean): NodeRecord {
+function withListedData(node: NodeRecord, listed: ListedMachine, isFirst: boolean): NodeRecord {
   // Addresses listed earlier may belong to another machine now.
   const others = isFirst ? [] : node.announced.addresses;
   const nodeId = listed.nodeId ?? node.announced.nodeId;
@@ -145,15 +150,15 @@ function isSameAnnounced(a: NodeRecord['announced'], b: NodeRecord['announced'])
   );
 }
 
-function unlessSame(before: NodeRecord | undefined, now: NodeRecord): NodeRecord {
+function reuseIfUnchanged(before: NodeRecord | undefined, now: NodeRecord): NodeRecord {
   if (!before || now.sources.length > before.sources.length) return now;
   return isSameAnnounced(before.announced, now.announced) ? before : now;
 }
 
 /** Returns true if a listed machine should update or add a row. */
-function isTaken(
+function shouldMerge(
   row: NodeRecord | undefined,
-  listed: Announcement,
+  listed: ListedMachine,
   { fixed, isPartial }: { readonly fixed: boolean; readonly isPartial: boolean },
 ): boolean {
   if (!row && (fixed || listed.addresses.length === 0)) return false;
@@ -161,16 +166,21 @@ function isTaken(
 }
 
 /** A machine has left if it came only from the lists, is no longer in any of them and does not respond. */
-function hasLeft(node: NodeRecord, listed: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
+function hasLeftCluster(
+  node: NodeRecord,
+  listed: readonly ListedMachine[],
+  lists: MembershipLists,
+  hints: AddressHints,
+): boolean {
   const onlyListed = node.sources.every((source) => listSources.includes(source));
-  if (!onlyListed || node.contact.failures < triesUntilUnhealthy || !lists.members) return false;
-  return !listed.some((announcement) => canMatchNode(node, announcement) && isSame(node, announcement, lists, hints));
+  if (!onlyListed || node.contact.failures < failureThreshold || !lists.members) return false;
+  return !listed.some((entry) => canMatchNode(node, entry) && isSameMachine(node, entry, lists, hints));
 }
 
 const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
 
 /** The Node object of a machine that left discovery may stay forever. */
-function canMatchNode(node: NodeRecord | undefined, { source }: Announcement): boolean {
+function canMatchNode(node: NodeRecord | undefined, { source }: ListedMachine): boolean {
   return source !== 'kubernetes' || (node?.sources.includes('kubernetes') ?? false);
 }
 
@@ -180,10 +190,10 @@ function isNamedByUser({ sources }: NodeRecord): boolean {
 
 /** Nodes that the user named stay even if they are an alias of a machine, since a virtual IP can move. */
 function withoutAliases(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
-  const named = nodes.filter(isNamedByUser).map(({ facts }) => lastValue(facts.identity));
+  const named = nodes.filter(isNamedByUser).map(({ facts }) => getLastValue(facts.identity));
   const seen = new Set(named);
   return nodes.filter((node) => {
-    const identity = lastValue(node.facts.identity);
+    const identity = getLastValue(node.facts.identity);
     if (!identity || isNamedByUser(node)) return true;
     if (seen.has(identity)) return false;
     seen.add(identity);
@@ -192,24 +202,24 @@ function withoutAliases(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
 }
 
 /** A node that is only listed and has not reported its identity may be an alias of another machine. */
-function isUnproven(node: NodeRecord): boolean {
-  return !isNamedByUser(node) && lastValue(node.facts.identity) === null;
+function isUnidentified(node: NodeRecord): boolean {
+  return !isNamedByUser(node) && getLastValue(node.facts.identity) === null;
 }
 
 /** Two spellings of one address are the same node. */
-function withoutSpellings(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
+function dedupeByAddress(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const seen = new Set<string>();
   return nodes.filter(({ address }) => !seen.has(toCanonicalHost(address)) && seen.add(toCanonicalHost(address)));
 }
 
 /** Finds the rows of a listed machine by any of its names, without scanning all rows. */
-interface Register {
+interface NodeIndex {
   /** The indexes are sorted, and the first row represents the machine. */
-  find(listed: Announcement): readonly number[];
+  find(listed: ListedMachine): readonly number[];
   put(node: NodeRecord, index: number): void;
 }
 
-function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: AddressHints): Register {
+function createNodeIndex(nodes: readonly NodeRecord[], lists: MembershipLists, hints: AddressHints): NodeIndex {
   const byName = new Map<string, number[]>();
   const records: NodeRecord[] = [];
   const add = (name: string, index: number): void => {
@@ -217,14 +227,16 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
     if (!known) byName.set(name, [index]);
     else if (!known.includes(index)) known.push(index);
   };
-  const register: Register = {
+  const nodeIndex: NodeIndex = {
     find(listed) {
       const names = [listed.nodeId, listed.memberId, getNormalizedHostname(listed), ...listed.addresses];
       const found = new Set(names.flatMap((name) => (name === null ? [] : (byName.get(name) ?? []))));
       const same = [...found].filter((index) => {
         const node = records[index];
         // A reinstalled machine has a new identity at its old address, and an address has only one row.
-        return node && (isSame(node, listed, lists, hints) || listed.addresses[0] === toCanonicalHost(node.address));
+        return (
+          node && (isSameMachine(node, listed, lists, hints) || listed.addresses[0] === toCanonicalHost(node.address))
+        );
       });
       return same.sort((a, b) => a - b);
     },
@@ -236,8 +248,8 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
       add(toCanonicalHost(getKubernetesName(node) ?? host), index);
     },
   };
-  nodes.forEach(register.put);
-  return register;
+  nodes.forEach(nodeIndex.put);
+  return nodeIndex;
 }
 
 /**
@@ -247,42 +259,42 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
  * is replaced by the member behind it.
  * @param fixed - true if the user named the exact nodes on the command line or in config.json
  */
-export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Nodes {
-  const hints = addressHints(
+export function mergeInventory(nodes: NodeInventory, lists: MembershipLists, fixed: boolean): NodeInventory {
+  const hints = buildAddressHints(
     nodes.ids.flatMap((id) => nodes.byId[id] ?? []),
     lists,
   );
-  const listed = announcements(lists).map((one) => ({
+  const listed = collectListedMachines(lists).map((one) => ({
     ...one,
     addresses: rankAddresses(one.addresses, hints),
   }));
-  const known = withoutSpellings(nodes.ids.flatMap((id) => nodes.byId[id] ?? []));
-  const records = known.filter((node) => !isStandIn(node, lists));
+  const known = dedupeByAddress(nodes.ids.flatMap((id) => nodes.byId[id] ?? []));
+  const records = known.filter((node) => !isProxyEndpoint(node, lists));
   const before = [...records];
-  const register = createRegister(records, lists, hints);
+  const nodeIndex = createNodeIndex(records, lists, hints);
   const aliases = new Set<number>();
   const announcedNow = new Set<number>();
   const isPartial = isDiscoveryPartial(lists);
-  for (const announcement of listed) {
-    const [found, ...others] = register.find(announcement);
-    const [address] = announcement.addresses;
+  for (const entry of listed) {
+    const [found, ...others] = nodeIndex.find(entry);
+    const [address] = entry.addresses;
     const row = found === undefined ? undefined : records[found];
-    if (!isTaken(row, announcement, { fixed, isPartial })) continue;
+    if (!shouldMerge(row, entry, { fixed, isPartial })) continue;
     const index = found ?? records.length;
-    const node = withAnnouncement(row ?? newNode(address ?? '', []), announcement, !announcedNow.has(index));
+    const node = withListedData(row ?? createNodeRecord(address ?? '', []), entry, !announcedNow.has(index));
     announcedNow.add(index);
     records[index] = node;
-    register.put(node, index);
+    nodeIndex.put(node, index);
     for (const other of others) {
       const second = records[other];
-      if (second && isUnproven(second)) aliases.add(other);
+      if (second && isUnidentified(second)) aliases.add(other);
     }
   }
-  const merged = records.map((node, index) => unlessSame(before[index], node));
+  const merged = records.map((node, index) => reuseIfUnchanged(before[index], node));
   const left = withoutAliases(merged.filter((_, index) => !aliases.has(index)));
-  const ofCluster = left.filter((node) => !hasLeft(node, listed, lists, hints));
+  const remaining = left.filter((node) => !hasLeftCluster(node, listed, lists, hints));
   return {
-    ids: ofCluster.map((node) => node.address),
-    byId: Object.fromEntries(ofCluster.map((node) => [node.address, node])),
+    ids: remaining.map((node) => node.address),
+    byId: Object.fromEntries(remaining.map((node) => [node.address, node])),
   };
 }

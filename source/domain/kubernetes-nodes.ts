@@ -1,12 +1,12 @@
 import { toCanonicalHost } from './address.ts';
 import type { EtcdMember } from './etcd.ts';
-import { lastValue } from './loaded.ts';
-import { getHostname, type NodeRecord, type Role } from './node.ts';
+import { getLastValue } from './loaded.ts';
+import { getHostname, type NodeRecord, type NodeRole } from './node.ts';
 
 /** A machine as Kubernetes knows it. */
 export interface KubernetesMachine {
   readonly name: string;
-  readonly role: Role;
+  readonly role: NodeRole;
   readonly ready: boolean;
   /** The node's internal addresses. */
   readonly addresses: readonly string[];
@@ -21,36 +21,40 @@ export interface KubernetesMachine {
 }
 
 export function getKubernetesName(node: NodeRecord): string | null {
-  return lastValue(node.facts.kubernetes)?.name ?? getHostname(node);
+  return getLastValue(node.facts.kubernetes)?.name ?? getHostname(node);
 }
 
 /**
  * Builds the merge patch that cordons or uncordons a Node. It removes the annotations with which Talos and talosctl
  * 1.15 mark their own cordons, since a leftover one would make them lift somebody else's next cordon.
  */
-export const cordonPatch = (isCordoned: boolean): object => ({
+export const buildCordonPatch = (isCordoned: boolean): object => ({
   // In a merge patch, null removes a field.
   metadata: { annotations: { 'talos.dev/cordoned': null, 'talos.dev/client-cordoned': null } },
   spec: { unschedulable: isCordoned || null },
 });
 
 /** One row of `get members`: a machine known to Talos discovery. */
-export interface Member {
+export interface DiscoveryMember {
   readonly nodeId: string;
   readonly hostname: string;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   readonly addresses: readonly string[];
 }
 
 /** The cluster's own lists of machines. A list is null if it has not been read yet or may not be read. */
-export interface Lists {
-  readonly members: readonly Member[] | null;
+export interface MembershipLists {
+  readonly members: readonly DiscoveryMember[] | null;
   readonly etcdMembers: readonly EtcdMember[] | null;
   readonly kubernetes?: readonly KubernetesMachine[] | null;
 }
 
 /** Returns the Node objects of machines that are in neither discovery nor etcd. */
-export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): readonly KubernetesMachine[] {
+export function listKubernetesOnlyNodes({
+  kubernetes,
+  members,
+  etcdMembers,
+}: MembershipLists): readonly KubernetesMachine[] {
   if (!kubernetes) return [];
   const listed = new Set([
     ...(members ?? []).flatMap(({ hostname, addresses }) => [hostname, ...addresses].map(toCanonicalHost)),
@@ -65,8 +69,8 @@ export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): r
  * Returns true if discovery is off or lists only some machines. Otherwise, a Node that only Kubernetes has belongs to a
  * machine that left, since the object stays until somebody deletes it.
  */
-export function isDiscoveryPartial(lists: Lists): boolean {
-  return (lists.members ?? []).length === 0 || onlyInKubernetes(lists).some(({ ready }) => ready);
+export function isDiscoveryPartial(lists: MembershipLists): boolean {
+  return (lists.members ?? []).length === 0 || listKubernetesOnlyNodes(lists).some(({ ready }) => ready);
 }
 
 export function isSameKubernetesNode(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {

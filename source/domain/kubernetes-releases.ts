@@ -7,7 +7,7 @@ export interface KubernetesRelease {
   readonly endOfLife: string | null;
 }
 
-export interface KubernetesReleases {
+export interface KubernetesReleaseList {
   /** The list is complete up to this day, e.g. "2026-09-15". */
   readonly date: string;
   /** The host that returned the list. It is unset for the built-in list. */
@@ -20,7 +20,7 @@ export interface KubernetesReleases {
  * The source is data/releases/schedule.yaml and eol.yaml in kubernetes/website. v1.36.6 and v1.37.3 are newer than the
  * list's date, but public Talos clusters run them.
  */
-const rows = [
+const releaseRows = [
   ['1.24', 'v1.24.17', '2023-07-28'],
   ['1.25', 'v1.25.16', '2023-10-28'],
   ['1.26', 'v1.26.15', '2024-02-28'],
@@ -37,7 +37,7 @@ const rows = [
   ['1.37', 'v1.37.3', '2027-10-28'],
 ] as const;
 
-export const kubernetesReleases: KubernetesReleases = {
+export const builtInKubernetesReleases: KubernetesReleaseList = {
   date: '2026-09-15',
-  releases: rows.map(([minor, latest, endOfLife]) => ({ minor, latest, endOfLife })),
+  releases: releaseRows.map(([minor, latest, endOfLife]) => ({ minor, latest, endOfLife })),
 };

@@ -13,7 +13,7 @@ export interface LabelSelector {
 
 type Labels = Readonly<Record<string, string>>;
 
-const operators: Readonly<Record<string, (value: string | null, values: readonly string[]) => boolean>> = {
+const matchersByOperator: Readonly<Record<string, (value: string | null, values: readonly string[]) => boolean>> = {
   In: (value, values) => value !== null && values.includes(value),
   NotIn: (value, values) => value === null || !values.includes(value),
   Exists: (value) => value !== null,
@@ -21,19 +21,19 @@ const operators: Readonly<Record<string, (value: string | null, values: readonly
 };
 
 /** As in Kubernetes' `labels.NewRequirement`, In and NotIn need values, and the others must have none. */
-function isValid({ operator, values }: LabelRequirement): boolean {
+function isValidRequirement({ operator, values }: LabelRequirement): boolean {
   if (operator === 'In' || operator === 'NotIn') return values.length > 0;
   return (operator === 'Exists' || operator === 'DoesNotExist') && values.length === 0;
 }
 
 /** As in `metav1.LabelSelectorAsSelector`, a null or invalid selector matches nothing, and an empty one everything. */
-export function selects(selector: LabelSelector | null, labels: Labels): boolean {
-  if (selector === null || !selector.matchExpressions.every(isValid)) return false;
-  const labelled = (key: string) => (Object.hasOwn(labels, key) ? (labels[key] ?? null) : null);
+export function matchesLabelSelector(selector: LabelSelector | null, labels: Labels): boolean {
+  if (selector === null || !selector.matchExpressions.every(isValidRequirement)) return false;
+  const getLabel = (key: string) => (Object.hasOwn(labels, key) ? (labels[key] ?? null) : null);
   return (
-    Object.entries(selector.matchLabels).every(([key, value]) => labelled(key) === value) &&
+    Object.entries(selector.matchLabels).every(([key, value]) => getLabel(key) === value) &&
     selector.matchExpressions.every(
-      ({ key, operator, values }) => operators[operator]?.(labelled(key), values) ?? false,
+      ({ key, operator, values }) => matchersByOperator[operator]?.(getLabel(key), values) ?? false,
     )
   );
 }

@@ -10,10 +10,10 @@ export type Loaded<T> =
   | { readonly status: 'stale'; readonly value: T; readonly at: number; readonly error: Failure }
   | { readonly status: 'failed'; readonly at: number; readonly error: Failure };
 
-export const loading: Loaded<never> = { status: 'loading' };
+export const loadingState: Loaded<never> = { status: 'loading' };
 
 /** Returns the last value that was read, or null if there never was one. */
-export function lastValue<T>(loaded: Loaded<T>): T | null {
+export function getLastValue<T>(loaded: Loaded<T>): T | null {
   return loaded.status === 'ok' || loaded.status === 'stale' ? loaded.value : null;
 }
 

@@ -1,38 +1,38 @@
 import { type EtcdSummary, findEtcdMemberId } from './etcd.ts';
-import { lastValue } from './loaded.ts';
-import { type NodeRecord, roleOfNode, triesUntilUnhealthy } from './node.ts';
+import { getLastValue } from './loaded.ts';
+import { failureThreshold, getNodeRole, type NodeRecord } from './node.ts';
 
 /** Returns e.g. "v1.13.1", or null if the version is unknown. */
 export function getTalosVersion(node: NodeRecord): string | null {
-  return lastValue(node.facts.version)?.talosVersion ?? null;
+  return getLastValue(node.facts.version)?.talosVersion ?? null;
 }
 
 /** Returns e.g. "v1.34.1", or null if the version is unknown. */
 export function getKubernetesVersion(node: NodeRecord): string | null {
-  return lastValue(node.facts.kubernetesVersion);
+  return getLastValue(node.facts.kubernetesVersion);
 }
 
 /** A plan waits this long for a machine that hangs or is off. */
-const patienceMs = 5000;
+const planWaitTimeoutMs = 5000;
 
 /** Returns true for a node that a plan no longer waits for. */
-export function isGivenUp({ contact: { state, failures, since } }: NodeRecord, now: number): boolean {
+export function hasContactTimedOut({ contact: { state, failures, since } }: NodeRecord, now: number): boolean {
   if (state === 'answering') return false;
-  return failures >= triesUntilUnhealthy || (since !== null && now - since >= patienceMs);
+  return failures >= failureThreshold || (since !== null && now - since >= planWaitTimeoutMs);
 }
 
 /** Only the kubelet can stop evicted pods, so without it a drain would time out and nothing would reboot. */
 export function isKubeletStopped({ facts }: NodeRecord): boolean {
-  const kubelet = lastValue(facts.services)?.find(({ id }) => id === 'kubelet');
+  const kubelet = getLastValue(facts.services)?.find(({ id }) => id === 'kubelet');
   return kubelet !== undefined && kubelet.state !== 'Running';
 }
 
 export function isControlPlane(node: NodeRecord): boolean {
-  return roleOfNode(node) === 'controlplane';
+  return getNodeRole(node) === 'controlplane';
 }
 
 /** Returns the ID of the node's etcd member, or null if there is none or it is unknown. */
-export function memberOn(node: NodeRecord, etcd: EtcdSummary): string | null {
+export function findNodeMemberId(node: NodeRecord, etcd: EtcdSummary): string | null {
   return findEtcdMemberId(node, null) ?? etcd.members?.find(({ address }) => address === node.address)?.id ?? null;
 }
 
@@ -40,5 +40,5 @@ export function memberOn(node: NodeRecord, etcd: EtcdSummary): string | null {
 export function findLeaderAddress(nodes: readonly NodeRecord[], etcd: EtcdSummary): string | null {
   const { leaderId } = etcd;
   if (leaderId === null) return null;
-  return nodes.find((node) => memberOn(node, etcd) === leaderId)?.address ?? null;
+  return nodes.find((node) => findNodeMemberId(node, etcd) === leaderId)?.address ?? null;
 }

@@ -1,7 +1,7 @@
 import type { Failure } from './failure.ts';
-import { type Loaded, lastValue, loading } from './loaded.ts';
+import { getLastValue, type Loaded, loadingState } from './loaded.ts';
 
-export type Role = 'controlplane' | 'worker';
+export type NodeRole = 'controlplane' | 'worker';
 
 /**
  * `configuration` means config.json or the command line. `endpoint` means an endpoint that stands in for a node because
@@ -27,7 +27,7 @@ export interface MachineStatus {
 }
 
 /** The part of a machine's status that the first screen shows. */
-export type FirstState = Pick<MachineStatus, 'stage' | 'ready'>;
+export type InitialMachineStatus = Pick<MachineStatus, 'stage' | 'ready'>;
 
 /** The result of `version --json`. */
 export interface VersionInfo {
@@ -40,7 +40,7 @@ export interface VersionInfo {
 }
 
 /** One row of `talosctl service`, the only source that also lists services that are not running. */
-export interface Service {
+export interface TalosService {
   readonly id: string;
   /** States include Running, Failed, Finished, Skipped, Waiting, Preparing, Starting and Stopping. */
   readonly state: string;
@@ -60,7 +60,7 @@ export interface KubernetesNode {
 }
 
 /** The result of `get extensions`. The virtual rows `schematic` and `modules.dep` are not in `list`. */
-export interface Extensions {
+export interface NodeExtensions {
   /** The Image Factory schematic ID, or null if the image did not come from the factory. */
   readonly schematic: string | null;
   readonly list: readonly { readonly name: string; readonly version: string }[];
@@ -108,7 +108,7 @@ export interface CpuSample {
   readonly totalSeconds: number;
 }
 
-export interface Memory {
+export interface MemoryUsage {
   /** This is total minus available memory, where the page cache counts as available. */
   readonly usedBytes: number;
   readonly totalBytes: number;
@@ -118,25 +118,25 @@ export interface Memory {
 export interface FactValues {
   readonly machineStatus: MachineStatus;
   readonly version: VersionInfo;
-  readonly machineType: Role;
+  readonly machineType: NodeRole;
   readonly hostname: string;
   /** The node ID from Talos discovery. It is the only safe key for merging two names of one machine. */
   readonly identity: string;
-  readonly services: readonly Service[];
+  readonly services: readonly TalosService[];
   /** This is null if the kubelet image has no version, e.g. with a digest or a mirror's own tag. */
   readonly kubernetesVersion: string | null;
   /** This is null if the node is not registered in Kubernetes (not yet, or due to skipNodeRegistration). */
   readonly kubernetes: KubernetesNode | null;
-  readonly extensions: Extensions;
+  readonly extensions: NodeExtensions;
   /** This is null if no etcd member runs on the node. */
   readonly etcdMemberId: string | null;
   readonly etcdStatus: EtcdStatus;
   readonly cpu: CpuSample;
-  readonly memory: Memory;
+  readonly memory: MemoryUsage;
 }
 
 export type FactName = keyof FactValues;
-export type Facts = { readonly [K in FactName]: Loaded<FactValues[K]> };
+export type NodeFacts = { readonly [K in FactName]: Loaded<FactValues[K]> };
 
 export const factNames: readonly FactName[] = [
   'machineStatus',
@@ -155,7 +155,7 @@ export const factNames: readonly FactName[] = [
 ];
 
 /** `waiting` means that a request has been pending for a long time, but has not failed yet. */
-export interface Contact {
+export interface ContactStatus {
   readonly state: 'unasked' | 'waiting' | 'answering' | 'failing';
   /** The number of consecutive failures since the last response. */
   readonly failures: number;
@@ -167,17 +167,17 @@ export interface Contact {
 }
 
 /** A node is unreachable after this many consecutive failures. A single one may be a lost packet. */
-export const triesUntilUnhealthy = 2;
+export const failureThreshold = 2;
 
 /** A node's name and role from the previous session. They are only displayed, until its name is read. */
-export interface Remembered {
+export interface CachedNodeInfo {
   readonly hostname: string;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   /** The time is in epoch milliseconds. */
   readonly at: number;
 }
 
-/** A problem with a control plane's API server, as found by `apiServerProblem`. */
+/** A problem with a control plane's API server, as found by `detectApiServerProblem`. */
 export type ApiServerProblem =
   | { readonly kind: 'stopped' | 'restarting'; readonly exitCode: number | null }
   | { readonly kind: 'not serving'; readonly checks: readonly string[] }
@@ -190,7 +190,7 @@ export interface NodeRecord {
   /** The data from `get members` or etcd, which is used for a node that has never responded. */
   readonly announced: {
     readonly hostname: string | null;
-    readonly role: Role | null;
+    readonly role: NodeRole | null;
     readonly addresses: readonly string[];
     /** The node ID from `get members`. */
     readonly nodeId?: string;
@@ -199,25 +199,25 @@ export interface NodeRecord {
   readonly sharesName: boolean;
   /** This is positive if the node's clock is ahead, and 0 if it is correct or unknown (see clocks.ts). */
   readonly clockDifferenceMs: number;
-  readonly contact: Contact;
-  readonly facts: Facts;
+  readonly contact: ContactStatus;
+  readonly facts: NodeFacts;
   /** This is computed from two `cpu` samples, and is null until there are two. */
   readonly cpuPercent: number | null;
   /** The displayed values, or null if unknown. They only change after a large enough difference (steady.ts). */
-  readonly shown: { readonly cpuPercent: number | null; readonly memory: Memory | null };
-  readonly remembered?: Remembered;
+  readonly shown: { readonly cpuPercent: number | null; readonly memory: MemoryUsage | null };
+  readonly remembered?: CachedNodeInfo;
   /** This is undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
 }
 
 /** Returns null once the node's current name is known. */
-export function getCachedNodeInfo(node: NodeRecord): Remembered | null {
+export function getCachedNodeInfo(node: NodeRecord): CachedNodeInfo | null {
   return getHostname(node) === null ? (node.remembered ?? null) : null;
 }
 
 /** Other machines may have the same host name. */
 export function getHostname(node: NodeRecord): string | null {
-  return lastValue(node.facts.hostname) ?? node.announced.hostname;
+  return getLastValue(node.facts.hostname) ?? node.announced.hostname;
 }
 
 /** Returns a unique name: the host name, or the address if the host name is unknown or shared. */
@@ -231,34 +231,34 @@ export function nameWithAddress(node: NodeRecord): string {
   return name === null || name === node.address ? node.address : `${name} (${node.address})`;
 }
 
-export const nodeNames = (nodes: readonly NodeRecord[]): string => nodes.map(nodeName).join(', ');
+export const joinNodeNames = (nodes: readonly NodeRecord[]): string => nodes.map(nodeName).join(', ');
 
 /** Returns the role that the node reports itself, or else the one from discovery or etcd. */
-export function roleOfNode(node: NodeRecord): Role | null {
-  return lastValue(node.facts.machineType) ?? node.announced.role;
+export function getNodeRole(node: NodeRecord): NodeRole | null {
+  return getLastValue(node.facts.machineType) ?? node.announced.role;
 }
 
 /** Returns the last boot marker that was read, or null if it is unknown. It changes with every boot. */
 export function getBootMarker(node: NodeRecord | undefined): string | null {
-  return (node && lastValue(node.facts.machineStatus)?.bootMarker) ?? null;
+  return (node && getLastValue(node.facts.machineStatus)?.bootMarker) ?? null;
 }
 
-export function hasBooted(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
+export function hasBootMarkerChanged(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
   const [old, current] = [getBootMarker(before), getBootMarker(now)];
   return Boolean(old && current && old !== current);
 }
 
-export const unasked: Contact = { state: 'unasked', failures: 0, error: null, since: null };
+export const initialContact: ContactStatus = { state: 'unasked', failures: 0, error: null, since: null };
 
-export function newNode(address: string, sources: readonly NodeSource[]): NodeRecord {
-  const facts = Object.fromEntries(factNames.map((name) => [name, loading])) as unknown as Facts;
+export function createNodeRecord(address: string, sources: readonly NodeSource[]): NodeRecord {
+  const facts = Object.fromEntries(factNames.map((name) => [name, loadingState])) as unknown as NodeFacts;
   return {
     address,
     sources,
     announced: { hostname: null, role: null, addresses: [] },
     sharesName: false,
     clockDifferenceMs: 0,
-    contact: unasked,
+    contact: initialContact,
     facts,
     cpuPercent: null,
     shown: { cpuPercent: null, memory: null },
@@ -266,9 +266,9 @@ export function newNode(address: string, sources: readonly NodeSource[]): NodeRe
 }
 
 /** An unresponsive node is reported only as such, because its last readings may be outdated. */
-export const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;
+export const isUnresponsive = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
 
 /** An example is Talos in Docker. */
-export function isContainer(node: NodeRecord): boolean {
-  return lastValue(node.facts.version)?.platform === 'container';
+export function isContainerNode(node: NodeRecord): boolean {
+  return getLastValue(node.facts.version)?.platform === 'container';
 }

@@ -1,13 +1,13 @@
 /** Natural order puts worker-9 before worker-10. */
-const natural = new Intl.Collator('en', { numeric: true });
+const naturalCollator = new Intl.Collator('en', { numeric: true });
 
-export const compareNames = natural.compare;
+export const compareNames = naturalCollator.compare;
 
 /**
  * Sorts items by key, keeping the order of equal ones. Items without a key (null) come last in either direction,
  * because users rarely look for unknown values.
  */
-export function ordered<T, K>(
+export function sortByKey<T, K>(
   items: readonly T[],
   getKey: (item: T) => K | null,
   compare: (a: K, b: K) => number,

@@ -1,12 +1,12 @@
-import { isAddress, type LinkAddress, toCanonicalHost } from './address.ts';
-import { nearness, rankAddresses } from './choose-address.ts';
+import { isIpAddress, type LinkAddress, toCanonicalHost } from './address.ts';
+import { getAddressProximity, rankAddresses } from './choose-address.ts';
 import { findEtcdMemberId } from './etcd.ts';
-import { addressHints } from './inventory.ts';
-import { getKubernetesName, type Lists } from './kubernetes-nodes.ts';
+import { buildAddressHints } from './inventory.ts';
+import { getKubernetesName, type MembershipLists } from './kubernetes-nodes.ts';
 import { getNodeIdentity } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
-export interface OtherAddresses {
+export interface AlternateAddresses {
   /** The addresses that the cluster lists for this machine alone, best first, without the one in use. */
   readonly addresses: readonly string[];
   /** Whether the address in use may not belong to the machine, because it is a virtual IP or an old address. */
@@ -21,10 +21,10 @@ export interface OtherAddresses {
 }
 
 /** These links belong to one machine: tunnels, and "external", Talos' name for addresses that a cloud assigns. */
-const ofOneMachine = /^(external$|tailscale|wg|tun|kubespan)/;
+const exclusiveLinkPattern = /^(external$|tailscale|wg|tun|kubespan)/;
 
 /** Every machine has 127.0.0.1. Azure also gives each machine the address of its load balancer. */
-const isOfMany = (link: string, platform: string | null): boolean =>
+const isSharedLink = (link: string, platform: string | null): boolean =>
   link === 'lo' || (link === 'external' && platform === 'azure');
 
 /**
@@ -34,25 +34,25 @@ const isOfMany = (link: string, platform: string | null): boolean =>
  * @param listed - the result of `get addresses`
  * @param kubeletAddresses - the result of `get nodeips`
  */
-export function keptAddresses(
+export function findStableAddresses(
   host: string,
   listed: readonly Pick<LinkAddress, 'address' | 'link'>[],
-  ofKubelet: readonly string[],
+  kubeletAddresses: readonly string[],
   platform: string | null = null,
 ): readonly string[] {
   const hasNetwork = (one: string): boolean => !one.endsWith(one.includes(':') ? '/128' : '/32');
-  const isKept = listed.some(
+  const isStable = listed.some(
     ({ address, link }) =>
       toCanonicalHost(address) === host &&
-      !isOfMany(link, platform) &&
-      (hasNetwork(address) || ofOneMachine.test(link)),
+      !isSharedLink(link, platform) &&
+      (hasNetwork(address) || exclusiveLinkPattern.test(link)),
   );
-  const hosts = ofKubelet.map(toCanonicalHost);
-  return isKept || hosts.includes(host) ? [host] : hosts;
+  const hosts = kubeletAddresses.map(toCanonicalHost);
+  return isStable || hosts.includes(host) ? [host] : hosts;
 }
 
 /** The lookup returns no hosts for a null key. */
-function hostsBy<T>(
+function createHostLookup<T>(
   all: readonly T[] | null | undefined,
   getKey: (one: T) => string,
   addressesOf: (one: T) => readonly string[],
@@ -67,20 +67,23 @@ function hostsBy<T>(
 }
 
 /** Finds addresses by a machine's node ID, etcd member ID and Kubernetes name. One lookup serves many machines. */
-export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: NodeRecord) => OtherAddresses {
-  const hints = addressHints(nodes, lists);
+export function createAddressLookup(
+  nodes: readonly NodeRecord[],
+  lists: MembershipLists,
+): (node: NodeRecord) => AlternateAddresses {
+  const hints = buildAddressHints(nodes, lists);
   const used = new Map(nodes.map((node) => [toCanonicalHost(node.address), getNodeIdentity(node)]));
-  const discovered = hostsBy(
+  const discovered = createHostLookup(
     lists.members,
     ({ nodeId }) => nodeId,
     ({ addresses }) => addresses,
   );
-  const inEtcd = hostsBy(
+  const inEtcd = createHostLookup(
     lists.etcdMembers,
     ({ id }) => id,
     ({ hosts, clientHosts }) => [...hosts, ...clientHosts],
   );
-  const inKubernetes = hostsBy(
+  const inKubernetes = createHostLookup(
     lists.kubernetes,
     ({ name }) => name,
     ({ addresses }) => addresses,
@@ -96,23 +99,23 @@ export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: 
     const current = peers.filter((peer) => listed.length === 0 || listed.includes(peer));
     // Talos never announces a virtual IP as the address of an etcd member.
     const isVirtual = (one: string): boolean =>
-      hints.shared.has(one) || (!peers.includes(one) && current.some((peer) => nearness(peer, one) === 2));
+      hints.shared.has(one) || (!peers.includes(one) && current.some((peer) => getAddressProximity(peer, one) === 2));
     const isElsewhere = known.length > 0 && !known.includes(host);
-    const isDoubtful = isAddress(host) && (isVirtual(host) || isElsewhere);
+    const isDoubtful = isIpAddress(host) && (isVirtual(host) || isElsewhere);
     const others = rankAddresses(
       [...new Set([...known, ...inKubernetes(getKubernetesName(node))])].filter(
-        (one) => isAddress(one) && one !== host && !hints.shared.has(one),
+        (one) => isIpAddress(one) && one !== host && !hints.shared.has(one),
       ),
       hints,
     );
-    const isAnothers = (one: string): boolean => identity !== null && (used.get(one) ?? identity) !== identity;
-    const alone = others.filter((one) => !isVirtual(one) && !isAnothers(one));
-    const isCertain = isAddress(host) && !isDoubtful;
+    const isOwnedByOther = (one: string): boolean => identity !== null && (used.get(one) ?? identity) !== identity;
+    const exclusive = others.filter((one) => !isVirtual(one) && !isOwnedByOther(one));
+    const isCertain = isIpAddress(host) && !isDoubtful;
     return {
       addresses: others.filter((one) => !used.has(one)),
       isDoubtful,
-      isVirtual: isAddress(host) && isVirtual(host),
-      own: isCertain ? node.address : (alone[0] ?? (isDoubtful ? null : node.address)),
+      isVirtual: isIpAddress(host) && isVirtual(host),
+      own: isCertain ? node.address : (exclusive[0] ?? (isDoubtful ? null : node.address)),
     };
   };
 }

@@ -1,9 +1,9 @@
-import { isAddress, toCanonicalHost } from './address.ts';
-import type { Lists, Member } from './kubernetes-nodes.ts';
-import { type NodeRecord, roleOfNode } from './node.ts';
-import type { OtherAddresses } from './other-addresses.ts';
+import { isIpAddress, toCanonicalHost } from './address.ts';
+import type { DiscoveryMember, MembershipLists } from './kubernetes-nodes.ts';
+import { getNodeRole, type NodeRecord } from './node.ts';
+import type { AlternateAddresses } from './other-addresses.ts';
 
-const loopback = /^(127\.|::1$)/;
+const loopbackPattern = /^(127\.|::1$)/;
 
 /**
  * Detects an endpoint that is a load balancer or a virtual IP, which is briefly gone when its node goes down (Talos
@@ -11,9 +11,13 @@ const loopback = /^(127\.|::1$)/;
  * own tunnel) and host names (unknown) do not count.
  * @param members - the cluster's own list of machines, which must have been read. `nodes` may be a subset.
  */
-export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[], members: readonly Member[]): boolean {
+export function isNonNodeEndpoint(
+  endpoint: string,
+  nodes: readonly NodeRecord[],
+  members: readonly DiscoveryMember[],
+): boolean {
   const host = toCanonicalHost(endpoint);
-  if (!isAddress(host) || loopback.test(host)) return false;
+  if (!isIpAddress(host) || loopbackPattern.test(host)) return false;
   const isListed = members.some(({ addresses }) => addresses.some((address) => toCanonicalHost(address) === host));
   return (
     !isListed &&
@@ -28,7 +32,7 @@ const maxFallbackEndpoints = 2;
  * Returns control planes to use instead of a shared endpoint, because a virtual IP can move during a command. The list
  * is empty if the endpoint belongs to one machine, or is a tunnel or host name that the user chose.
  */
-export function endpointsInstead(
+export function findFallbackEndpoints(
   endpoint: string,
   target: string,
   {
@@ -37,18 +41,18 @@ export function endpointsInstead(
     addressesOf,
   }: {
     readonly nodes: readonly NodeRecord[];
-    readonly lists: Lists;
-    readonly addressesOf: (node: NodeRecord) => OtherAddresses;
+    readonly lists: MembershipLists;
+    readonly addressesOf: (node: NodeRecord) => AlternateAddresses;
   },
 ): readonly string[] {
   const host = toCanonicalHost(endpoint);
-  if (!isAddress(host) || loopback.test(host) || !lists.etcdMembers) return [];
+  if (!isIpAddress(host) || loopbackPattern.test(host) || !lists.etcdMembers) return [];
   const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((one) => toCanonicalHost(one) === host));
   if (isMember) return [];
-  const able = nodes.filter((node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane');
-  const isOfNode = nodes.some((node) => toCanonicalHost(node.address) === host && !addressesOf(node).isVirtual);
-  if (isOfNode) return [];
-  return [...new Set(able.flatMap((node) => addressesOf(node).own ?? []))]
-    .filter((one) => isAddress(toCanonicalHost(one)) && one !== target)
+  const responding = nodes.filter((node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane');
+  const isNodeAddress = nodes.some((node) => toCanonicalHost(node.address) === host && !addressesOf(node).isVirtual);
+  if (isNodeAddress) return [];
+  return [...new Set(responding.flatMap((node) => addressesOf(node).own ?? []))]
+    .filter((one) => isIpAddress(toCanonicalHost(one)) && one !== target)
     .slice(0, maxFallbackEndpoints);
 }

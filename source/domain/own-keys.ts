@@ -1,8 +1,8 @@
 /** Keys are named as in `ui/input/keys.ts`. */
-export type OwnKeys = Readonly<Partial<Record<string, string>>>;
+export type CustomKeysByAction = Readonly<Partial<Record<string, string>>>;
 
 /** An action with its keys, and the focus areas in which they apply. */
-interface Keyed {
+interface RemappableBinding {
   readonly name?: string;
   readonly keys: readonly string[];
   readonly focus: readonly string[];
@@ -11,39 +11,42 @@ interface Keyed {
 }
 
 /** Enter, Space, Tab, Escape, the arrows and similar keys cannot be remapped. */
-const isFixed = (key: string): boolean => key === ' ' || /^[a-z]{2,}$/.test(key);
+const isFixedKey = (key: string): boolean => key === ' ' || /^[a-z]{2,}$/.test(key);
 
 /** Returns the index of the key that the user can change, or -1. An unnamed action always keeps one key. */
-function mainKey({ name, keys }: Keyed): number {
-  return name === undefined && keys.some(isFixed) ? -1 : keys.findIndex((key) => !isFixed(key));
+function findMainKeyIndex({ name, keys }: RemappableBinding): number {
+  return name === undefined && keys.some(isFixedKey) ? -1 : keys.findIndex((key) => !isFixedKey(key));
 }
 
 /**
  * Each custom key replaces the first letter or Ctrl key of its action. The action's other letters stay, unless they now
  * belong to another action in the same focus area.
  */
-export function withOwnKeys<Row extends Keyed>(table: readonly Row[], own: OwnKeys): readonly Row[] {
-  if (Object.keys(own).length === 0) return table;
+export function withCustomKeys<Row extends RemappableBinding>(
+  table: readonly Row[],
+  custom: CustomKeysByAction,
+): readonly Row[] {
+  if (Object.keys(custom).length === 0) return table;
   const chosen = table.map((row) => {
-    const at = mainKey(row);
-    return { row, at, main: own[row.name ?? ''] ?? row.keys[at] };
+    const at = findMainKeyIndex(row);
+    return { row, at, main: custom[row.name ?? ''] ?? row.keys[at] };
   });
   const listSlots = ({ row, main }: (typeof chosen)[number]): readonly string[] =>
-    row.focus.map((place) => `${place} ${main}`);
+    row.focus.map((scope) => `${scope} ${main}`);
   const taken = new Set(chosen.flatMap(listSlots));
-  const given = new Set(chosen.filter(({ row }) => own[row.name ?? ''] !== undefined).flatMap(listSlots));
+  const given = new Set(chosen.filter(({ row }) => custom[row.name ?? ''] !== undefined).flatMap(listSlots));
   return chosen.map(({ row, at: main, main: key }) => ({
     ...row,
     keys: row.keys.flatMap((one, at) => {
-      const isLeft = row.yields && own[row.name ?? ''] === undefined;
-      if (isLeft && row.focus.some((place) => given.has(`${place} ${one}`))) return [];
+      const isYielding = row.yields && custom[row.name ?? ''] === undefined;
+      if (isYielding && row.focus.some((scope) => given.has(`${scope} ${one}`))) return [];
       if (at === main) return key ?? one;
-      return isFixed(one) || !row.focus.some((place) => taken.has(`${place} ${one}`)) ? one : [];
+      return isFixedKey(one) || !row.focus.some((scope) => taken.has(`${scope} ${one}`)) ? one : [];
     }),
   }));
 }
 
-const symbols: Readonly<Record<string, string>> = {
+const labelsByKey: Readonly<Record<string, string>> = {
   enter: '↵',
   escape: 'esc',
   tab: 'Tab',
@@ -60,18 +63,19 @@ const symbols: Readonly<Record<string, string>> = {
 };
 
 /** Turns "ctrl+d" into "Ctrl+D". */
-export function keyLabel(key: string): string {
-  const label = symbols[key];
+export function formatKey(key: string): string {
+  const label = labelsByKey[key];
   if (label !== undefined) return label;
   return key.startsWith('ctrl+') ? `Ctrl+${key.slice(5).toUpperCase()}` : key;
 }
 
-let chosen: OwnKeys = {};
+let activeCustomKeys: CustomKeysByAction = {};
 
 /** Call this once the settings are known, so that texts name the user's own keys. */
-export function setOwnKeys(own: OwnKeys): void {
-  chosen = own;
+export function setCustomKeys(custom: CustomKeysByAction): void {
+  activeCustomKeys = custom;
 }
 
 /** Returns an action's current key for a text such as "press s to sort". */
-export const userKey = (name: string, standard: string): string => keyLabel(chosen[name] ?? standard);
+export const actionKeyLabel = (name: string, defaultKey: string): string =>
+  formatKey(activeCustomKeys[name] ?? defaultKey);

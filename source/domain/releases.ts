@@ -1,7 +1,7 @@
 import parse from 'semver/functions/parse.js';
 import { dayMs } from './duration.ts';
-import { type KubernetesReleases, kubernetesReleases } from './kubernetes-releases.ts';
-import { compareMinors, getMinorVersion, isStable, isVersion } from './minors.ts';
+import { builtInKubernetesReleases, type KubernetesReleaseList } from './kubernetes-releases.ts';
+import { compareMinors, getMinorVersion, isFullVersion, isStableVersion } from './minors.ts';
 import { compareVersions } from './versions.ts';
 
 /** This range of Talos or Kubernetes minors includes both ends, e.g. "1.31" and "1.36". */
@@ -11,7 +11,7 @@ export interface MinorRange {
 }
 
 /** This describes one Talos minor. A field is null if its value is unknown. */
-export interface Release {
+export interface TalosRelease {
   /** A minor is written like "1.13". */
   readonly minor: string;
   /** This is the latest known patch, e.g. "v1.13.9", or a pre-release if there is no stable one. */
@@ -34,16 +34,18 @@ export interface ReleaseTable {
   /** This is the Image Factory that the data came from. The built-in table has no source. */
   readonly source?: string | undefined;
   /** The releases are sorted oldest first. */
-  readonly releases: readonly Release[];
+  readonly releases: readonly TalosRelease[];
   /** Sidero has withdrawn these Talos versions. */
   readonly withdrawn: readonly string[];
-  readonly kubernetes: KubernetesReleases;
+  readonly kubernetes: KubernetesReleaseList;
 }
 
 /** config.json can add a newer patch or a new minor to the table. `latest` must be a version of `minor`. */
-interface ReleaseExtension extends Pick<Release, 'minor' | 'latest'>, Partial<Omit<Release, 'minor' | 'latest'>> {}
+interface ReleaseOverride
+  extends Pick<TalosRelease, 'minor' | 'latest'>,
+    Partial<Omit<TalosRelease, 'minor' | 'latest'>> {}
 
-type Row = readonly [
+type ReleaseRow = readonly [
   minor: string,
   latest: string,
   tagged: string,
@@ -59,7 +61,7 @@ type Row = readonly [
  * and oldest sources are what the installers enforce (pkg/machinery/compatibility/talos1NN). For 1.14, the
  * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32.
  */
-const rows: readonly Row[] = [
+const builtInReleaseRows: readonly ReleaseRow[] = [
   ['1.5', 'v1.5.6', '2024-02-02', null, null, null, null, null],
   ['1.6', 'v1.6.8', '2024-07-24', '3.5', 'v1.29.7', '1.24', '1.29', '1.3'],
   ['1.7', 'v1.7.7', '2024-09-26', '3.5', 'v1.30.5', '1.25', '1.30', '1.4'],
@@ -73,20 +75,29 @@ const rows: readonly Row[] = [
   ['1.15', 'v1.15.0-beta.1', '2026-11-26', '3.7', 'v1.38.0-beta.0', '1.33', '1.38', '1.13'],
 ];
 
-function releaseFrom([minor, latest, tagged, etcd, kubernetes, oldest, newest, oldestSource]: Row): Release {
+function rowToRelease([
+  minor,
+  latest,
+  tagged,
+  etcd,
+  kubernetes,
+  oldest,
+  newest,
+  oldestSource,
+]: ReleaseRow): TalosRelease {
   const kubernetesRange = oldest && newest ? { oldest, newest } : null;
   return { minor, latest, tagged, etcd, kubernetes, kubernetesRange, oldestSource };
 }
 
-export const releases: ReleaseTable = {
+export const builtInReleases: ReleaseTable = {
   date: '2026-12-21',
-  releases: rows.map(releaseFrom),
+  releases: builtInReleaseRows.map(rowToRelease),
   // v1.13.1 broke kernel modules from extensions (siderolabs/talos#13312).
   withdrawn: ['v1.13.1'],
-  kubernetes: kubernetesReleases,
+  kubernetes: builtInKubernetesReleases,
 };
 
-export function findRelease(table: ReleaseTable, versionOrMinor: string): Release | null {
+export function findRelease(table: ReleaseTable, versionOrMinor: string): TalosRelease | null {
   const minor = getMinorVersion(versionOrMinor) ?? versionOrMinor;
   return table.releases.find((release) => release.minor === minor) ?? null;
 }
@@ -96,9 +107,9 @@ export function isWithdrawn(table: ReleaseTable, version: string): boolean {
 }
 
 /** Skips withdrawn patches. Returns null if the table has no stable patch of the minor. */
-export function latestStable(table: ReleaseTable, minor: string): string | null {
+export function findLatestStablePatch(table: ReleaseTable, minor: string): string | null {
   const latest = findRelease(table, minor)?.latest ?? '';
-  if (!isStable(latest)) return null;
+  if (!isStableVersion(latest)) return null;
   if (!isWithdrawn(table, latest)) return latest;
   // Patches are numbered without gaps.
   const before = Array.from(
@@ -109,9 +120,9 @@ export function latestStable(table: ReleaseTable, minor: string): string | null 
 }
 
 /** Returns null if the Talos version was not withdrawn. */
-export function withdrawal(table: ReleaseTable, version: string): { reason: string; remedy: string } | null {
+export function describeWithdrawal(table: ReleaseTable, version: string): { reason: string; remedy: string } | null {
   if (!isWithdrawn(table, version)) return null;
-  const instead = latestStable(table, version) ?? 'another release';
+  const instead = findLatestStablePatch(table, version) ?? 'another release';
   return { reason: `Sidero has withdrawn Talos ${version} as broken`, remedy: `use ${instead} instead` };
 }
 
@@ -119,44 +130,44 @@ export function withdrawal(table: ReleaseTable, version: string): { reason: stri
 export function findLatestKubernetesPatch(table: ReleaseTable, minor: string): string | null {
   const defaults = table.releases.map(({ kubernetes }) => kubernetes ?? '');
   const all = [...defaults, ...table.kubernetes.releases.map(({ latest }) => latest)];
-  const known = all.filter((version) => isStable(version) && getMinorVersion(version) === minor);
+  const known = all.filter((version) => isStableVersion(version) && getMinorVersion(version) === minor);
   return known.sort(compareVersions).at(-1) ?? null;
 }
 
-const unknownRelease = {
+const emptyReleaseFields = {
   tagged: null,
   etcd: null,
   kubernetes: null,
   kubernetesRange: null,
   oldestSource: null,
-} satisfies Partial<Release>;
+} satisfies Partial<TalosRelease>;
 
 /** Fields that the override omits keep their known values, except the date, which belonged to another patch. */
-function extended(known: Release | null, extension: ReleaseExtension): Release {
+function mergeRelease(known: TalosRelease | null, override: ReleaseOverride): TalosRelease {
   // An old config.json may be behind the table of a newer talos-tui.
-  if (known && compareVersions(extension.latest, known.latest) < 0) return known;
-  const isSamePatch = known?.latest === extension.latest;
+  if (known && compareVersions(override.latest, known.latest) < 0) return known;
+  const isSamePatch = known?.latest === override.latest;
   const tagged = isSamePatch ? known.tagged : null;
-  return { ...unknownRelease, ...known, tagged, ...extension };
+  return { ...emptyReleaseFields, ...known, tagged, ...override };
 }
 
 /** Adds newer patches and minors to the table. An entry that is older than the table's is ignored. */
-export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExtension[]): ReleaseTable {
+export function extendReleases(table: ReleaseTable, extra: readonly ReleaseOverride[]): ReleaseTable {
   const byMinor = new Map(table.releases.map((release) => [release.minor, release]));
-  for (const extension of extra) {
-    byMinor.set(extension.minor, extended(byMinor.get(extension.minor) ?? null, extension));
+  for (const override of extra) {
+    byMinor.set(override.minor, mergeRelease(byMinor.get(override.minor) ?? null, override));
   }
   const sorted = [...byMinor.values()].sort((a, b) => compareMinors(a.minor, b.minor));
   return { ...table, releases: sorted };
 }
 
 /** Each supported minor gets a patch about once a month. */
-const oldAfter = 30 * dayMs;
+const maxReleaseTableAgeMs = 30 * dayMs;
 
 /** Returns e.g. "releases as of 2026-08-31, 84 days ago: newer patches may be out". */
-export function releasesText({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number): string {
+export function describeReleaseTableAge({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number): string {
   const age = now - Date.parse(date);
-  const old = age > oldAfter ? `, ${Math.floor(age / dayMs)} days ago: newer patches may be out` : '';
+  const old = age > maxReleaseTableAgeMs ? `, ${Math.floor(age / dayMs)} days ago: newer patches may be out` : '';
   return `releases as of ${date}${source === undefined ? '' : `, from ${source}`}${old}`;
 }
 
@@ -164,13 +175,13 @@ export function releasesText({ date, source }: Pick<ReleaseTable, 'date' | 'sour
  * Turns "1.13.9" into "v1.13.9", and "1.13" into its latest known patch.
  * @returns 'no version' if the text is not a version, or 'no release' for a minor without a known stable patch
  */
-export function typedVersion(
+export function parseVersionInput(
   text: string,
   releases: ReleaseTable,
 ): { readonly version: string } | 'no version' | 'no release' {
   const bare = text.trim().replace(/^v/, '');
-  if (/^\d/.test(bare) && isVersion(bare)) return { version: `v${bare}` };
+  if (/^\d/.test(bare) && isFullVersion(bare)) return { version: `v${bare}` };
   if (!/^\d+\.\d+$/.test(bare)) return 'no version';
-  const version = latestStable(releases, bare);
+  const version = findLatestStablePatch(releases, bare);
   return version === null ? 'no release' : { version };
 }

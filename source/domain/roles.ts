@@ -25,7 +25,7 @@ export type GuardedCommand =
   | 'drain'
   | 'uncordon';
 
-export interface Allowed {
+export interface SessionPermissions {
   readonly readOnly: boolean;
   /** These roles come from the client certificate. If they are unknown (null), the check is left to Talos. */
   readonly roles: readonly string[] | null;
@@ -40,8 +40,8 @@ export interface RoleRule {
 
 const [admin, operator, reader, backup] = ['os:admin', 'os:operator', 'os:reader', 'os:etcd:backup'];
 
-const change = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
-const read = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });
+const changeRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
+const readRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });
 
 /** The roles are sorted least privileged first (pkg/machinery/role in siderolabs/talos). */
 export const talosRoles = [reader, backup, operator, admin] as const;
@@ -51,44 +51,44 @@ export const talosRoles = [reader, backup, operator, admin] as const;
  * versions allow less and refuse the call themselves. Changing a Node object needs the kubeconfig, which only os:admin
  * gets. A support bundle simply omits whatever the role may not read.
  */
-export const roleRules: Readonly<Record<GuardedCommand, RoleRule>> = {
-  read: read('reading what runs, logs and events', reader, operator, admin),
-  'read etcd': read('reading etcd status', reader, backup, operator, admin),
-  'read file': read('reading a file', admin),
-  'read secrets': read('reading the machine configuration', admin),
-  service: change('starting or stopping a service', operator, admin),
-  'etcd defragment': change('defragmenting etcd', operator, admin),
-  'etcd forfeit leadership': change('moving etcd leadership', admin),
-  'etcd disarm': change('disarming etcd alarms', operator, admin),
-  'etcd remove member': change('removing an etcd member', admin),
-  'etcd snapshot': read('an etcd snapshot', backup, operator, admin),
-  bootstrap: change('restoring etcd', admin),
-  kubeconfig: read('the kubeconfig', admin),
-  reboot: change('a reboot', operator, admin),
-  shutdown: change('a shutdown', operator, admin),
-  rollback: change('a rollback', admin),
-  upgrade: change('an upgrade', admin),
-  reset: change('a reset', admin),
-  apply: change('applying a configuration', admin),
-  'new talosconfig': read('a new talosconfig', admin),
-  support: read('a support bundle', reader, operator, admin),
-  'delete node': change('deleting a Node object', admin),
-  cordon: change('cordoning a node', admin),
-  drain: change('draining a node', admin),
-  uncordon: change('uncordoning a node', admin),
+export const roleRuleByCommand: Readonly<Record<GuardedCommand, RoleRule>> = {
+  read: readRule('reading what runs, logs and events', reader, operator, admin),
+  'read etcd': readRule('reading etcd status', reader, backup, operator, admin),
+  'read file': readRule('reading a file', admin),
+  'read secrets': readRule('reading the machine configuration', admin),
+  service: changeRule('starting or stopping a service', operator, admin),
+  'etcd defragment': changeRule('defragmenting etcd', operator, admin),
+  'etcd forfeit leadership': changeRule('moving etcd leadership', admin),
+  'etcd disarm': changeRule('disarming etcd alarms', operator, admin),
+  'etcd remove member': changeRule('removing an etcd member', admin),
+  'etcd snapshot': readRule('an etcd snapshot', backup, operator, admin),
+  bootstrap: changeRule('restoring etcd', admin),
+  kubeconfig: readRule('the kubeconfig', admin),
+  reboot: changeRule('a reboot', operator, admin),
+  shutdown: changeRule('a shutdown', operator, admin),
+  rollback: changeRule('a rollback', admin),
+  upgrade: changeRule('an upgrade', admin),
+  reset: changeRule('a reset', admin),
+  apply: changeRule('applying a configuration', admin),
+  'new talosconfig': readRule('a new talosconfig', admin),
+  support: readRule('a support bundle', reader, operator, admin),
+  'delete node': changeRule('deleting a Node object', admin),
+  cordon: changeRule('cordoning a node', admin),
+  drain: changeRule('draining a node', admin),
+  uncordon: changeRule('uncordoning a node', admin),
 };
 
 /** Returns e.g. "the talosconfig has os:reader, a reboot needs os:operator or os:admin", or null if allowed. */
-export function findPermissionBlocker({ readOnly, roles }: Allowed, what: GuardedCommand): string | null {
-  const rule = roleRules[what];
+export function findPermissionBlocker({ readOnly, roles }: SessionPermissions, command: GuardedCommand): string | null {
+  const rule = roleRuleByCommand[command];
   if (readOnly && rule.changes) return 'this context is read-only';
   if (roles === null || roles.some((role) => rule.roles.includes(role))) return null;
   const own = roles.length === 0 ? 'no role' : roles.join(', ');
-  return `the talosconfig has ${own}, ${rule.noun} needs ${rolesText(rule.roles)}`;
+  return `the talosconfig has ${own}, ${rule.noun} needs ${formatRoleList(rule.roles)}`;
 }
 
 /** Returns e.g. "os:etcd:backup, os:operator or os:admin". */
-export function rolesText(roles: readonly string[]): string {
+export function formatRoleList(roles: readonly string[]): string {
   const [last, ...others] = roles.toReversed();
   return others.length === 0 ? `${last}` : `${others.toReversed().join(', ')} or ${last}`;
 }

@@ -1,16 +1,16 @@
 import { toCanonicalHost } from './address.ts';
-import type { Nodes } from './inventory.ts';
-import { lastValue } from './loaded.ts';
+import type { NodeInventory } from './inventory.ts';
+import { getLastValue } from './loaded.ts';
 import { getHostname, type NodeRecord } from './node.ts';
 
 /** Two addresses of the same machine share a host name, which is not a conflict. */
 function isOneMachine(nodes: readonly NodeRecord[]): boolean {
-  const identities = new Set(nodes.map(({ facts }) => lastValue(facts.identity)));
+  const identities = new Set(nodes.map(({ facts }) => getLastValue(facts.identity)));
   return identities.size === 1 && !identities.has(null);
 }
 
 /** Returns the addresses of nodes whose host name another machine also has. */
-function sharedNames({ ids, byId }: Nodes): ReadonlySet<string> {
+function findSharedNameAddresses({ ids, byId }: NodeInventory): ReadonlySet<string> {
   const known = ids.flatMap((id) => byId[id] ?? []).filter((node) => getHostname(node) !== null);
   const byName = Map.groupBy(known, (node) => toCanonicalHost(getHostname(node) ?? ''));
   const shared = [...byName.values()].filter((nodes) => nodes.length > 1 && !isOneMachine(nodes));
@@ -18,8 +18,8 @@ function sharedNames({ ids, byId }: Nodes): ReadonlySet<string> {
 }
 
 /** Updates `sharesName` on each node. Objects that do not change keep their identity. */
-export function withSharedNames(nodes: Nodes): Nodes {
-  const shared = sharedNames(nodes);
+export function withSharedNames(nodes: NodeInventory): NodeInventory {
+  const shared = findSharedNameAddresses(nodes);
   const changed = nodes.ids
     .flatMap((id) => nodes.byId[id] ?? [])
     .filter(({ address, sharesName }) => shared.has(address) !== sharesName)

@@ -15,7 +15,10 @@ export interface SchematicChange {
 }
 
 /** Finds the change for a node with this schematic. It has no edits if the node already runs the result. */
-export function changeFor(changes: readonly SchematicChange[], schematic: string | null): SchematicChange | null {
+export function findSchematicChange(
+  changes: readonly SchematicChange[],
+  schematic: string | null,
+): SchematicChange | null {
   const isResult = schematic !== null && changes.some(({ to }) => to === schematic);
   return (
     changes.find(({ from }) => from === schematic) ?? (isResult ? { from: schematic, to: schematic, edits: [] } : null)
@@ -23,7 +26,7 @@ export function changeFor(changes: readonly SchematicChange[], schematic: string
 }
 
 /** Nodes report these older names, and the factory still accepts them (ExtensionNameAlias in image-factory). */
-const renamed: ReadonlyMap<string, string> = new Map([
+const extensionNameByAlias: ReadonlyMap<string, string> = new Map([
   ['amdgpu-firmware', 'amdgpu'],
   ['gasket', 'gasket-driver'],
   ['i915-ucode', 'i915'],
@@ -38,30 +41,32 @@ const renamed: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the same name whether the extension comes from a node, a schematic or the factory's list. */
-export function extensionName(name: string): string {
+export function normalizeExtensionName(name: string): string {
   const short = name.replace(/^siderolabs\//, '').replace('fabric-manager', 'fabricmanager');
-  return renamed.get(short) ?? short;
+  return extensionNameByAlias.get(short) ?? short;
 }
 
 /** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */
-export const editedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
-  edits.filter((one) => one.kind === 'extension' && one.isAdded === isAdded).map(({ name }) => extensionName(name));
+export const listEditedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
+  edits
+    .filter((one) => one.kind === 'extension' && one.isAdded === isAdded)
+    .map(({ name }) => normalizeExtensionName(name));
 
 /** Returns a node's extension names after the edits. A name in `extensions` may be followed by its version. */
-export function extensionsAfterEdits(
-  extensions: readonly string[],
-  edits: readonly SchematicEdit[],
-): readonly string[] {
-  const removed = editedExtensions(edits, false);
+export function applyExtensionEdits(extensions: readonly string[], edits: readonly SchematicEdit[]): readonly string[] {
+  const removed = listEditedExtensions(edits, false);
   const names = extensions.map((one) => one.replace(/ .*/, ''));
-  return [...names.filter((name) => !removed.includes(extensionName(name))), ...editedExtensions(edits, true)];
+  return [
+    ...names.filter((name) => !removed.includes(normalizeExtensionName(name))),
+    ...listEditedExtensions(edits, true),
+  ];
 }
 
 /** Returns e.g. "add iscsi-tools, remove the kernel argument nomodeset". */
-export const editsText = (edits: readonly SchematicEdit[]): string =>
+export const describeSchematicEdits = (edits: readonly SchematicEdit[]): string =>
   edits
     .map(({ kind, name, isAdded }) => {
-      const what = kind === 'extension' ? extensionName(name) : `the kernel argument ${name}`;
+      const what = kind === 'extension' ? normalizeExtensionName(name) : `the kernel argument ${name}`;
       return `${isAdded ? 'add' : 'remove'} ${what}`;
     })
     .join(', ');

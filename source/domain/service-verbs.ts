@@ -1,6 +1,6 @@
 export type ServiceVerb = 'start' | 'stop' | 'restart';
 
-interface ServiceRule {
+interface ServiceVerbRule {
   readonly matches: (service: string) => boolean;
   readonly verbs: readonly ServiceVerb[];
 }
@@ -11,14 +11,14 @@ interface ServiceRule {
  * (internal/app/machined/pkg/system/services). All others return "service … doesn't support … operation via API"
  * (recorded with apid).
  */
-const rules: readonly ServiceRule[] = [
+const supportedVerbRules: readonly ServiceVerbRule[] = [
   { matches: (service) => service === 'kubelet', verbs: ['start', 'restart'] },
   { matches: (service) => service.startsWith('ext-'), verbs: ['start', 'stop', 'restart'] },
 ];
 
 /** Says why Talos refuses the verb for this service and what to do instead. Returns null if it is supported. */
 export function explainUnsupportedVerb(service: string, verb: ServiceVerb): string | null {
-  const verbs = rules.find(({ matches }) => matches(service))?.verbs ?? [];
+  const verbs = supportedVerbRules.find(({ matches }) => matches(service))?.verbs ?? [];
   if (verbs.includes(verb)) return null;
   const refusal = `Talos does not let you ${verb} ${service} through its API`;
   if (verbs.length > 0) return `${refusal}, only ${verbs.join(' and ')}`;

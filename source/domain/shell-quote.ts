@@ -1,9 +1,9 @@
-const plain = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@+:,./=…-]*$/;
+const safeWordPattern = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@+:,./=…-]*$/;
 /** As the first word of a line, these would be read as a shell keyword or an assignment, not as a command. */
-const meansMore = /^(?:case|do|done|elif|else|esac|fi|for|if|in|then|until|while|.*=.*)$/;
+const keywordOrAssignmentPattern = /^(?:case|do|done|elif|else|esac|fi|for|if|in|then|until|while|.*=.*)$/;
 
-function quoted(word: string, index: number): string {
-  if (plain.test(word) && !(index === 0 && meansMore.test(word))) return word;
+function quoteWord(word: string, index: number): string {
+  if (safeWordPattern.test(word) && !(index === 0 && keywordOrAssignmentPattern.test(word))) return word;
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
@@ -12,11 +12,11 @@ function quoted(word: string, index: number): string {
  * without special characters stay unquoted.
  */
 export function quoteForShell(args: readonly string[]): string {
-  return args.map(quoted).join(' ');
+  return args.map(quoteWord).join(' ');
 }
 
 /** These characters have no special meaning in any shell. A leading `=` is special in zsh, and `%` was in fish. */
-const plainInAnyShell = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
+const portableWordPattern = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
 
 /**
  * Quotes one word so that a remote sh, bash, zsh, fish or csh reads it the same way (csh only without line breaks).
@@ -26,13 +26,13 @@ const plainInAnyShell = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
  */
 export function quoteRemoteWord(word: string): string {
   if (word.includes('\0')) throw new Error('an argument cannot have a NUL');
-  if (plainInAnyShell.test(word)) return word;
+  if (portableWordPattern.test(word)) return word;
   return word === '' ? "''" : word.replaceAll(/['\\!]|[^'\\!]+/g, quoteSegment);
 }
 
 const quoteSegment = (chunk: string): string => (/['\\!]/.test(chunk) ? `\\${chunk}` : `'${chunk}'`);
 
 /** Joins the arguments into a command line for the remote shell. Throws an Error if one contains a NUL. */
-export function quoteLine(args: readonly string[]): string {
+export function quoteRemoteCommand(args: readonly string[]): string {
   return args.map(quoteRemoteWord).join(' ');
 }

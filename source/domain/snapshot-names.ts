@@ -17,26 +17,27 @@ function formatFingerprintSuffix(owner: Pick<SnapshotOwner, 'key'>): string {
 }
 
 /** Returns e.g. "2026-12-21T08-20-06.123Z", so that names sort by time. */
-const exactTime = (at: number): string => new Date(at).toISOString().replaceAll(':', '-');
+const formatFileTimestamp = (at: number): string => new Date(at).toISOString().replaceAll(':', '-');
 
 const formatBackupPrefix = ({ name }: SnapshotOwner, at: number): string =>
-  `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
+  `etcd-${name}-${formatFileTimestamp(at).replace(/\.\d+/, '')}`;
 
 /** These changes save a snapshot first. The reason in its name distinguishes it from the user's own snapshots. */
-export type SnapshotOccasion = 'replace' | 'wipe';
+export type PreChangeSnapshotReason = 'replace' | 'wipe';
 
 /**
  * Returns e.g. "etcd-homelab-2026-12-21T08-20-06.123Z-r1199-3fa91c07-before-wipe.db". The time has milliseconds because
  * several may be saved within a second.
  */
-export const occasionName = (
+export const buildPreChangeFileName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
-  before: SnapshotOccasion,
-): string => `etcd-${owner.name}-${exactTime(at)}-r${revision}${formatFingerprintSuffix(owner)}-before-${before}.db`;
+  before: PreChangeSnapshotReason,
+): string =>
+  `etcd-${owner.name}-${formatFileTimestamp(at)}-r${revision}${formatFingerprintSuffix(owner)}-before-${before}.db`;
 
 /** Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-3fa91c07.db". `--keep` deletes only such files. */
-export const backupName = (
+export const buildBackupFileName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
   isEncrypted: boolean,
@@ -44,14 +45,14 @@ export const backupName = (
   `${formatBackupPrefix(owner, at)}-r${revision}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
 
 /** A backup has this name until it is verified and its revision is known. */
-export const unfinishedName = (owner: SnapshotOwner, at: number): string =>
+export const buildUnfinishedFileName = (owner: SnapshotOwner, at: number): string =>
   `${formatBackupPrefix(owner, at)}${formatFingerprintSuffix(owner)}.unfinished`;
 
 /** Returns e.g. "etcd-homelab-apply-2026-12-21T08-20-06.123Z-3fa91c07.db", for a run or as a suggested path. */
-export const singleName = (owner: Pick<SnapshotOwner, 'name' | 'key'>, at: number): string =>
-  `etcd-${owner.name}-${exactTime(at)}${formatFingerprintSuffix(owner)}.db`;
+export const buildOneOffFileName = (owner: Pick<SnapshotOwner, 'name' | 'key'>, at: number): string =>
+  `etcd-${owner.name}-${formatFileTimestamp(at)}${formatFingerprintSuffix(owner)}.db`;
 
-export interface SnapshotName {
+export interface ParsedSnapshotName {
   readonly file: string;
   readonly kind: 'backup' | 'single' | 'unfinished';
   /** This is the name of the cluster, without the suffix that a run adds. */
@@ -62,22 +63,23 @@ export interface SnapshotName {
   readonly at: number;
   /** This is the etcd revision, or 0 if it is unknown. */
   readonly revision: number;
-  readonly before?: SnapshotOccasion;
+  readonly before?: PreChangeSnapshotReason;
 }
 
-const pattern =
+const snapshotNamePattern =
   /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
 
 /** A run appends its task, or the version that it upgrades from, to the cluster's name. */
-const ofRun = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\w.-]*)$/;
+const runSuffixPattern = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\w.-]*)$/;
 
 /** Returns null for a name that talos-tui did not generate. */
-export function readSnapshotName(file: string): SnapshotName | null {
-  const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] = pattern.exec(file) ?? [];
+export function parseSnapshotName(file: string): ParsedSnapshotName | null {
+  const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] =
+    snapshotNamePattern.exec(file) ?? [];
   const at = Date.parse(`${hour}:${minute}:${second}`);
   if (name === undefined || Number.isNaN(at)) return null;
   const kind = unfinished ? 'unfinished' : revision === undefined ? 'single' : 'backup';
-  const cluster = kind === 'single' ? name.replace(ofRun, '') : name;
+  const cluster = kind === 'single' ? name.replace(runSuffixPattern, '') : name;
   return {
     file,
     kind,
@@ -90,17 +92,21 @@ export function readSnapshotName(file: string): SnapshotName | null {
 }
 
 /** `talosctl config new` names its context "ROLE@CLUSTER", e.g. "etcd:backup@homelab" (v1alpha1_server.go). */
-export const withoutRole = (context: string): string => context.replace(/^(?:admin|operator|reader|etcd:backup)@/, '');
+export const withoutRolePrefix = (context: string): string =>
+  context.replace(/^(?:admin|operator|reader|etcd:backup)@/, '');
 
 /** This matches the role prefix in files that were named after a "ROLE@CLUSTER" context. */
-const roleInFile = /^(?:admin|operator|reader|etcd-backup)-/;
+const fileRolePrefixPattern = /^(?:admin|operator|reader|etcd-backup)-/;
 
 /** `likely` means that only the cluster name matches, which another cluster may share. */
-export type Ownership = 'proven' | 'likely' | 'other' | 'unknown';
+export type SnapshotOwnership = 'proven' | 'likely' | 'other' | 'unknown';
 
-export function getSnapshotOwnership({ cluster, fingerprint }: SnapshotName, owner: SnapshotOwner): Ownership {
+export function getSnapshotOwnership(
+  { cluster, fingerprint }: ParsedSnapshotName,
+  owner: SnapshotOwner,
+): SnapshotOwnership {
   const own = getClusterFingerprint(owner);
   if (fingerprint !== null && own !== null) return fingerprint === own ? 'proven' : 'other';
   const names = [owner.name, ...owner.aliases];
-  return names.includes(cluster) || names.includes(cluster.replace(roleInFile, '')) ? 'likely' : 'unknown';
+  return names.includes(cluster) || names.includes(cluster.replace(fileRolePrefixPattern, '')) ? 'likely' : 'unknown';
 }

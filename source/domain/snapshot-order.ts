@@ -7,10 +7,10 @@ export interface DatedSnapshot {
 }
 
 /** The clocks of two computers that save to one directory may differ by this much. */
-const clockSlack = 5 * 60_000;
+const maxClockSkewMs = 5 * 60_000;
 
 /** A date in the future means that a clock was or is wrong. */
-export const isInFuture = ({ at }: Pick<DatedSnapshot, 'at'>, now: number): boolean => at > now + clockSlack;
+export const isDatedInFuture = ({ at }: Pick<DatedSnapshot, 'at'>, now: number): boolean => at > now + maxClockSkewMs;
 
 /** Revisions only grow unless etcd is restored, so the list is split at the last drop in revision. */
 function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [readonly T[], readonly T[]] {
@@ -21,10 +21,10 @@ function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [r
   return [all.slice(0, last + 1), all.slice(last + 1)];
 }
 
-const byTime = (one: DatedSnapshot, other: DatedSnapshot): number => one.at - other.at;
+const compareByTime = (one: DatedSnapshot, other: DatedSnapshot): number => one.at - other.at;
 
 /** The date of a snapshot from the future is meaningless, so its revision decides its position. */
-function merged<T extends DatedSnapshot>(past: readonly T[], future: readonly T[]): readonly T[] {
+function insertByRevision<T extends DatedSnapshot>(past: readonly T[], future: readonly T[]): readonly T[] {
   return future.reduce((all, one) => {
     const index = all.findLastIndex(({ revision }) => revision > 0 && revision < one.revision);
     return all.toSpliced(index + 1, 0, one);
@@ -32,15 +32,15 @@ function merged<T extends DatedSnapshot>(past: readonly T[], future: readonly T[
 }
 
 /** The oldest snapshot comes first. */
-export function inOrderOfAge<T extends DatedSnapshot>(all: readonly T[], now: number): readonly T[] {
-  const sorted = all.toSorted(byTime);
-  const future = sorted.filter((one) => isInFuture(one, now));
+export function sortSnapshotsByAge<T extends DatedSnapshot>(all: readonly T[], now: number): readonly T[] {
+  const sorted = all.toSorted(compareByTime);
+  const future = sorted.filter((one) => isDatedInFuture(one, now));
   if (future.length === sorted.length) return sorted;
-  const [earlier, since] = splitAtRestore(sorted.filter((one) => !isInFuture(one, now)));
-  return [...earlier, ...merged(since, future)];
+  const [earlier, since] = splitAtRestore(sorted.filter((one) => !isDatedInFuture(one, now)));
+  return [...earlier, ...insertByRevision(since, future)];
 }
 
-export interface Outdated {
+export interface OutdatedSnapshots {
   /** These files are to be deleted. */
   readonly expired: readonly string[];
   /** These files predate a restore or re-creation of etcd. Only the user can say whether they are still needed. */
@@ -53,13 +53,17 @@ export interface Outdated {
  * @param newest - the snapshot just saved; it is not in `others` and always stays, whatever its date
  * @param keep - the number of snapshots to retain, including `newest`
  */
-export function outdated(others: readonly DatedSnapshot[], newest: DatedSnapshot, keep: number): Outdated {
-  const sorted = others.toSorted(byTime);
+export function findOutdatedSnapshots(
+  others: readonly DatedSnapshot[],
+  newest: DatedSnapshot,
+  keep: number,
+): OutdatedSnapshots {
+  const sorted = others.toSorted(compareByTime);
   const split = (isFuture: boolean) =>
-    splitAtRestore([...sorted.filter((one) => isInFuture(one, newest.at) === isFuture), newest]);
+    splitAtRestore([...sorted.filter((one) => isDatedInFuture(one, newest.at) === isFuture), newest]);
   const [pastEarlier, pastSince] = split(false);
   const [futureEarlier, futureSince] = split(true);
-  const older = merged(pastSince.slice(0, -1), futureSince.slice(0, -1));
+  const older = insertByRevision(pastSince.slice(0, -1), futureSince.slice(0, -1));
   return {
     expired: older.slice(0, Math.max(0, older.length + 1 - keep)).map(({ file }) => file),
     earlier: [...pastEarlier, ...futureEarlier].map(({ file }) => file),

@@ -1,13 +1,13 @@
 import { talosctlLine, talosTuiLine } from './command-line.ts';
 
 /** This stands for the file name of a new talosconfig in a command that is only displayed. */
-export const newFile = 'NEW-TALOSCONFIG';
+export const talosconfigPlaceholder = 'NEW-TALOSCONFIG';
 
 /**
  * The command creates a talosconfig that is valid for a year. It needs os:admin and an unexpired certificate.
  * @param file - must not exist yet
  */
-export const newTalosconfigCommand = (roles: readonly string[], file: string): readonly string[] => [
+export const buildConfigNewArgs = (roles: readonly string[], file: string): readonly string[] => [
   'config',
   'new',
   '--roles',
@@ -17,17 +17,17 @@ export const newTalosconfigCommand = (roles: readonly string[], file: string): r
   file,
 ];
 
-export function newTalosconfig(role: string, controlPlane: string | null = null): string {
+export function formatConfigNewCommand(role: string, controlPlane: string | null = null): string {
   const node = controlPlane === null ? [] : ['-n', controlPlane];
-  return talosctlLine(...node, ...newTalosconfigCommand([role], newFile));
+  return talosctlLine(...node, ...buildConfigNewArgs([role], talosconfigPlaceholder));
 }
 
 /** This talos-tui command creates a talosconfig from the cluster's secrets. */
-export const talosconfigCommand = (): string => talosTuiLine('talosconfig');
+export const formatTalosconfigCommand = (): string => talosTuiLine('talosconfig');
 
 /** This is the only option left once the certificate has expired. */
-export const talosconfigFromSecrets = (): string =>
-  `create a new talosconfig from the cluster’s secrets: ${talosconfigCommand()}`;
+export const expiredTalosconfigRemedy = (): string =>
+  `create a new talosconfig from the cluster’s secrets: ${formatTalosconfigCommand()}`;
 
 export interface SecretsFile {
   readonly path: string;

@@ -1,5 +1,5 @@
 /** Returns text such as "1 pod" or "2 pods". */
-export function counted(count: number, noun: string): string {
+export function pluralize(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
@@ -10,7 +10,7 @@ export function formatAllCount(count: number, noun: string): string {
 
 /** Returns text such as "2 of 3 nodes". If the total is one, it returns "1 node" or "no node". */
 export function formatCountOfTotal(count: number, total: number, noun: string): string {
-  return total === 1 ? `${count === 0 ? 'no' : count} ${noun}` : `${count} of ${counted(total, noun)}`;
+  return total === 1 ? `${count === 0 ? 'no' : count} ${noun}` : `${count} of ${pluralize(total, noun)}`;
 }
 
 /** Returns " and 3 more", or nothing if the count is zero or less. */
@@ -25,11 +25,11 @@ export const joinFirst = (names: readonly string[], max: number): string =>
   `${names.slice(0, max).join(', ')}${andMore(names.length - max)}`;
 
 /** Joins up to four names. A longer list is cut to three, and the rest are counted. */
-export const listed = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
+export const formatNameList = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
 
 /** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
 export function formatShortList(texts: readonly string[], maxItems: number): string {
-  const left = texts.length - maxItems;
-  const others = left > 0 ? ` and ${left} other${left === 1 ? '' : 's'}` : '';
+  const remaining = texts.length - maxItems;
+  const others = remaining > 0 ? ` and ${remaining} other${remaining === 1 ? '' : 's'}` : '';
   return `${texts.slice(0, maxItems).join(', ')}${others}`;
 }

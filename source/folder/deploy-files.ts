@@ -4,17 +4,22 @@ import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { createFileAtomically, replaceFileAtomically } from '../config/private-file.ts';
-import { type DeployChoices, endpointUrl, type JoinedCluster, type MachineChoices } from '../domain/deploy/choices.ts';
-import { type WantedImage, wantedImage } from '../domain/deploy/extensions.ts';
-import type { BareMachine, NamedPatch } from '../domain/deploy/machine.ts';
 import {
-  controlPlanePatch,
+  type ClusterToJoin,
+  type DeployChoices,
+  getChosenEndpointUrl,
+  type MachineChoices,
+} from '../domain/deploy/choices.ts';
+import { buildDesiredImage, type DesiredImage } from '../domain/deploy/extensions.ts';
+import type { BareMachine, MachinePatchFile } from '../domain/deploy/machine.ts';
+import {
+  buildControlPlanePatch,
+  buildMachinePatch,
   type DeployFile,
-  hasDocuments,
-  machinePatch,
+  hasAllDocumentKinds,
   readmeText,
 } from '../domain/deploy/patches.ts';
-import { isFrom } from '../domain/minors.ts';
+import { isAtLeastMinor } from '../domain/minors.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 import type { ClusterValues } from './running.ts';
@@ -23,7 +28,7 @@ import { clusterValuesFileName, formatClusterValues } from './written-values.ts'
 /** A schematic's ID is the SHA-256 hash of its file. */
 const hashSchematicText = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-export interface MachineImage extends WantedImage {
+export interface MachineImage extends DesiredImage {
   readonly machine: BareMachine;
   readonly hostname: string;
   readonly extensions: readonly string[];
@@ -35,19 +40,19 @@ export const listMachineImages = (choices: DeployChoices, machines: readonly Bar
   choices.machines.flatMap(({ address, hostname, extensions }) => {
     const machine = machines.find((one) => one.address === address);
     if (!machine) return [];
-    const desired = wantedImage(machine, extensions);
+    const desired = buildDesiredImage(machine, extensions);
     const id = desired.text === null ? (machine.image.schematic ?? '') : hashSchematicText(desired.text);
     return { ...desired, machine, hostname, extensions, id };
   });
 
 /** @param factory - the host of the Image Factory, e.g. "factory.talos.dev" */
 function formatInstallerImage({ id, platform, isSigned }: MachineImage, talos: string, factory: string): string {
-  const prefix = isFrom('1.10', talos) === false ? '' : `${platform}-`;
+  const prefix = isAtLeastMinor('1.10', talos) === false ? '' : `${platform}-`;
   return `${factory}/${prefix}installer${isSigned ? '-secureboot' : ''}/${id}:${talos}`;
 }
 
 /** Reads the per-machine patches, each named after its machine. File system errors are thrown. */
-export function readNodePatches(folder: string): readonly NamedPatch[] {
+export function readNodePatches(folder: string): readonly MachinePatchFile[] {
   const directory = path.join(folder, 'patches', 'nodes');
   if (!existsSync(directory)) return [];
   return readdirSync(directory)
@@ -75,7 +80,7 @@ function buildMachineFiles(
 ): readonly (readonly [string, string])[] {
   const { hostname, machine, text } = image;
   const name = formatInstallerImage(image, choices.cluster.talos, factory);
-  const patch = stringifyDocuments(machinePatch(choices, choice, machine, name));
+  const patch = stringifyDocuments(buildMachinePatch(choices, choice, machine, name));
   return [
     [`patches/nodes/${hostname}.yaml`, patch],
     ...(text === null ? [] : [[`schematics/${hostname}.yaml`, text] as const]),
@@ -106,7 +111,7 @@ function extendGitignore(before: string | null, ignored: readonly string[]): str
  */
 async function planSharedPatches(
   folder: string,
-  { isInFolder, shared, contract }: JoinedCluster,
+  { isInFolder, shared, contract }: ClusterToJoin,
 ): Promise<readonly (readonly [string, string])[]> {
   if (isInFolder || !shared) return [];
   const desired = [
@@ -121,7 +126,7 @@ async function planSharedPatches(
   );
   const [lost] = shared.lost;
   if (lost !== undefined && (await readTextIfExists(path.join(folder, controlPlanePatchPath))) === null) {
-    const other = hasDocuments(contract) ? 'v1.13' : 'v1.14';
+    const other = hasAllDocumentKinds(contract) ? 'v1.13' : 'v1.14';
     throw new AppError(
       'configuration',
       `your cluster sets ${lost}, which configurations for Talos ${contract} do not have`,
@@ -144,7 +149,7 @@ export interface DeployFileOptions {
   /** This is the host of the Image Factory, e.g. "factory.talos.dev". */
   readonly factory: string;
   /** This is the existing cluster that the machines may join. */
-  readonly running: JoinedCluster | null;
+  readonly running: ClusterToJoin | null;
 }
 
 /** Plans the files of a cluster's folder, except its secrets. File system errors are thrown. */
@@ -155,10 +160,10 @@ export async function planDeployFiles(
   { factory, running }: DeployFileOptions,
 ): Promise<readonly DeployFile[]> {
   const { name, contract, kubernetes, joins } = choices.cluster;
-  const patch = controlPlanePatch(choices);
+  const patch = buildControlPlanePatch(choices);
   const values = {
     clusterName: name,
-    endpoint: joins && running ? running.endpoint : endpointUrl(choices),
+    endpoint: joins && running ? running.endpoint : getChosenEndpointUrl(choices),
     talosVersion: contract,
     kubernetesVersion: kubernetes,
   };

@@ -2,13 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { toCanonicalHost } from '../domain/address.ts';
-import type { JoinedCluster } from '../domain/deploy/choices.ts';
-import { sharedSettings } from '../domain/deploy/shared-settings.ts';
+import type { ClusterToJoin } from '../domain/deploy/choices.ts';
+import { extractSharedSettings } from '../domain/deploy/shared-settings.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { valueAt } from '../domain/drift/facts-of.ts';
+import { getDocumentValue } from '../domain/drift/facts-of.ts';
 import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
-import type { Member } from '../domain/kubernetes-nodes.ts';
+import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { RequestOptions } from '../talosctl/reading.ts';
@@ -17,7 +17,7 @@ import { getGenConfigInputs } from './given.ts';
 import { getConfiguredClusterId } from './joining-secrets.ts';
 
 /** Describes the talosconfig's cluster, as reported by one of its control planes. */
-export interface DiscoveredCluster extends JoinedCluster {
+export interface DiscoveredCluster extends ClusterToJoin {
   /** This is that control plane's machine configuration, with all secrets and the parts that 1.14 moved elsewhere. */
   readonly configuration: string;
 }
@@ -36,7 +36,7 @@ function isFolderOfOtherCluster(folder: string, documents: readonly Configuratio
   // The cluster ID is preferred because it survives a CA rotation. Without one, the Talos CA identifies the cluster.
   const [own, theirs] = id
     ? [secrets?.cluster?.id, id]
-    : [secrets?.certs?.os?.crt, valueAt(documents, 'v1alpha1', 'machine', 'ca', 'crt')];
+    : [secrets?.certs?.os?.crt, getDocumentValue(documents, 'v1alpha1', 'machine', 'ca', 'crt')];
   // A value encrypted with SOPS cannot be compared.
   if (typeof own === 'string' && own.startsWith('ENC[')) return false;
   return own !== theirs;
@@ -48,7 +48,7 @@ function isFolderOfOtherCluster(folder: string, documents: readonly Configuratio
  */
 async function listTakenHostnames(
   client: TalosClient,
-  listed: readonly Member[],
+  listed: readonly DiscoveryMember[],
   members: readonly EtcdMember[],
   via: RequestOptions,
 ): Promise<readonly string[]> {
@@ -57,7 +57,7 @@ async function listTakenHostnames(
   );
   const addresses = removed.flatMap((one) => one.addresses.slice(0, 1));
   const responses = addresses.length === 0 ? null : await client.readFact('version', addresses, via);
-  const isGone = (one: Member): boolean =>
+  const isGone = (one: DiscoveryMember): boolean =>
     removed.includes(one) && !one.addresses.some((address) => responses?.values.has(address));
   return listed.filter((one) => !isGone(one)).map(({ hostname }) => hostname);
 }
@@ -81,7 +81,7 @@ async function readClusterInfo(
     name: given.clusterName,
     endpoint: given.endpoint,
     contract,
-    shared: sharedSettings(documents, contract),
+    shared: extractSharedSettings(documents, contract),
     talos,
     kubernetes: given.kubernetesVersion,
     controlPlanes: members.length,

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { findConfigFolder } from './find-folder.ts';
 import { type ListedFile, listFiles, type ParsedFile } from './list-files.ts';
@@ -16,14 +16,14 @@ const isControlPlaneConfig = ({ documents }: ParsedFile): boolean =>
 
 /** A complete control plane configuration has all of the cluster's secrets, but one made for display has no keys. */
 const hasCaKey = ({ documents }: ParsedFile): boolean =>
-  Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
+  Boolean(getDocumentValue(documents, 'v1alpha1', 'machine', 'ca', 'key'));
 
 function secretsFromConfigs(files: readonly FileReadResult[]): SecretsFile | null {
   const all = files.filter(isParsedFile).filter(isControlPlaneConfig);
   const found = all.find(hasCaKey);
   if (!found) return null;
   const { path, documents } = found;
-  const getValue = (...steps: readonly string[]): unknown => valueAt(documents, 'v1alpha1', ...steps);
+  const getValue = (...steps: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', ...steps);
   const own = all.flatMap((one) => getConfigurationFacts(one.documents).addresses);
   return {
     path,

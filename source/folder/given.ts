@@ -1,7 +1,7 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
-import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
-import type { LeftToNode } from '../domain/drift/left-to-node.ts';
+import { getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
+import type { ValuesLeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
 import { getMinorVersion } from '../domain/minors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -13,7 +13,7 @@ type Documents = readonly ConfigurationDocument[];
 const hasFeature =
   (...path: readonly string[]) =>
   (documents: Documents): boolean =>
-    valueAt(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
+    getDocumentValue(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
 
 /**
  * Each entry is the first Talos 1.x minor for which `gen config` writes a setting, newest first
@@ -65,7 +65,7 @@ export function newerContractNotes(
 }
 
 function findFirstString(documents: Documents, ...paths: readonly (readonly [string, ...string[]])[]): string | null {
-  const values = paths.map(([kind, ...path]) => valueAt(documents, kind, ...path));
+  const values = paths.map(([kind, ...path]) => getDocumentValue(documents, kind, ...path));
   return values.find((value): value is string => typeof value === 'string' && value !== '') ?? null;
 }
 
@@ -125,7 +125,7 @@ export function describeInferredInputs(
   given: GenConfigInputs,
   written: ClusterValues,
   patches: readonly Documents[],
-  left: readonly LeftToNode[],
+  left: readonly ValuesLeftToNode[],
 ): { readonly ofCluster: readonly string[]; readonly ofNodes: readonly string[] } {
   const isSet = (getValue: (documents: Documents) => string | null): boolean =>
     patches.some((documents) => getValue(documents) !== null);

@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 
@@ -50,7 +50,8 @@ const encryptionSettings = {
 const discoverySettings = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
 
 export const getConfiguredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
-  valueAt(documents, 'v1alpha1', 'cluster', 'id') ?? valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
+  getDocumentValue(documents, 'v1alpha1', 'cluster', 'id') ??
+  getDocumentValue(documents, 'DiscoveryIdentityConfig', 'clusterID');
 
 function parseDocumentsOrThrow(text: string): readonly ConfigurationDocument[] {
   const read = parseConfigDocuments(text);
@@ -59,7 +60,7 @@ function parseDocumentsOrThrow(text: string): readonly ConfigurationDocument[] {
 }
 
 const listClusterEntries = (documents: readonly ConfigurationDocument[]) =>
-  Object.entries(valueAt(documents, 'v1alpha1', 'cluster') ?? {});
+  Object.entries(getDocumentValue(documents, 'v1alpha1', 'cluster') ?? {});
 
 /**
  * Replaces the placeholders in talosctl's output with the bundle's own values, and keeps what a patch has set. The
@@ -92,10 +93,10 @@ export function withBundleSecrets(
  */
 export function withClusterSecrets(generated: string, running: string, hasPlaceholders: boolean): string {
   const [own, theirs] = [parseDocumentsOrThrow(generated), parseDocumentsOrThrow(running)];
-  if (!hasPlaceholders && !valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return generated;
+  if (!hasPlaceholders && !getDocumentValue(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return generated;
   const parts = [
     identitySettings,
-    ...(valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryptionSettings]),
+    ...(getDocumentValue(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryptionSettings]),
     // talosctl enables discovery, which is invalid without a cluster ID.
     ...(getConfiguredClusterId(theirs) ? [] : [discoverySettings]),
   ];

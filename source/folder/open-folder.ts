@@ -1,8 +1,8 @@
 import type { PatchAnswerStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
-import type { PatchAnswers } from '../domain/drift/assignment.ts';
+import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
-import { counted } from '../domain/words.ts';
+import { pluralize } from '../domain/words.ts';
 import type { ProgramRunner } from '../talosctl/child.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
@@ -73,7 +73,7 @@ export interface ConfigFolder {
    * Saves which nodes get which patch, and returns the path of config.json.
    * @throws AppError, or a file system error
    */
-  assign(folder: string, answers: PatchAnswers): Promise<string>;
+  assign(folder: string, answers: NodesByPatch): Promise<string>;
   /** Allows the command to run. Throws an AppError if that cannot be saved. */
   trust(untrusted: UntrustedCommand): Promise<void>;
 }
@@ -148,7 +148,7 @@ function staleOutputNotes({ entries }: FolderEntries): readonly FolderNote[] {
     ({ file, problem }) => problem === undefined && parsePatchTarget(file) === undefined,
   );
   if (!first) return [];
-  const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more file')} like it`;
+  const more = others.length === 0 ? '' : `, and ${pluralize(others.length, 'more file')} like it`;
   return [
     {
       file: first.file,

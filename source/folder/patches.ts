@@ -1,9 +1,9 @@
 import { parse, stringify } from 'yaml';
-import { buildFixPatch, type Difference } from '../domain/drift/difference.ts';
-import type { FolderFileError, MissingPart } from '../domain/drift/drift-state.ts';
-import { valueAt } from '../domain/drift/facts-of.ts';
-import { type Fields, isFields } from '../domain/fields.ts';
-import { userKey } from '../domain/own-keys.ts';
+import { buildFixPatch, type ConfigDifference } from '../domain/drift/difference.ts';
+import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-state.ts';
+import { getDocumentValue } from '../domain/drift/facts-of.ts';
+import { isPlainObject, type PlainObject } from '../domain/fields.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
 import { hasRunningNodeName, type RunningNode } from './running.ts';
@@ -20,7 +20,7 @@ export interface PatchFile extends ParsedFile {
   /** This is the decrypted text of an encrypted patch. */
   readonly text?: string;
   /** This explains why the patch is still encrypted. */
-  readonly closed?: MissingPart;
+  readonly closed?: PartialReadReason;
 }
 
 const targetByFileName: Readonly<Record<string, PatchTarget>> = {
@@ -84,20 +84,23 @@ const parseJsonPointer = (pointer: string): readonly string[] =>
     .slice(1)
     .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 
-function parsePatchOperations(text: string): readonly Fields[] | null {
+function parsePatchOperations(text: string): readonly PlainObject[] | null {
   let read: unknown;
   try {
     read = parse(text, { logLevel: 'silent' });
   } catch {
     return null;
   }
-  const isPatch = (one: unknown): boolean => isFields(one) && 'op' in one && typeof one.path === 'string';
-  return Array.isArray(read) && read.length > 0 && read.every(isPatch) ? (read as readonly Fields[]) : null;
+  const isPatch = (one: unknown): boolean => isPlainObject(one) && 'op' in one && typeof one.path === 'string';
+  return Array.isArray(read) && read.length > 0 && read.every(isPatch) ? (read as readonly PlainObject[]) : null;
 }
 
-function withValueAtPath(fields: Fields, [key = '', ...rest]: readonly string[], value: unknown): Fields {
+function withValueAtPath(fields: PlainObject, [key = '', ...rest]: readonly string[], value: unknown): PlainObject {
   const inner = fields[key];
-  return { ...fields, [key]: rest.length === 0 ? value : withValueAtPath(isFields(inner) ? inner : {}, rest, value) };
+  return {
+    ...fields,
+    [key]: rest.length === 0 ? value : withValueAtPath(isPlainObject(inner) ? inner : {}, rest, value),
+  };
 }
 
 /** Returns true if one path equals the other or is a prefix of it. */
@@ -111,7 +114,7 @@ const doPathsOverlap = (one: readonly string[], other: readonly string[]): boole
 export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lineOf'> | null {
   const operations = parsePatchOperations(text);
   if (!operations) return null;
-  const value = operations.reduce<Fields>(
+  const value = operations.reduce<PlainObject>(
     (fields, { op, path, value: one = null }) =>
       withValueAtPath(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
     {},
@@ -128,19 +131,23 @@ export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lin
 }
 
 /** Returns the YAML patch that gives a node the folder's value, or the reason why there is none. */
-export function buildPatchForNode(difference: Difference): { readonly text: string } | { readonly problem: string } {
+export function buildPatchForNode(
+  difference: ConfigDifference,
+): { readonly text: string } | { readonly problem: string } {
   const fix = buildFixPatch(difference);
   if (typeof fix.why === 'string') return { problem: fix.why };
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
-const openFileHint = (): string => `${userKey('open-file', 'o')} opens the file`;
+const openFileHint = (): string => `${actionKeyLabel('open-file', 'o')} opens the file`;
 
 /** Returns the YAML patch that gives the folder a node's value, or the reason why there is none. */
-export function buildPatchForFolder(difference: Difference): { readonly text: string } | { readonly problem: string } {
+export function buildPatchForFolder(
+  difference: ConfigDifference,
+): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
-    return { problem: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
+    return { problem: `this is a version: ${actionKeyLabel('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { problem: 'this is a secret: it is not copied' };
   if (node === undefined) return { problem: `the node does not have it: ${openFileHint()}, to remove it there` };
   const patch = buildPatchForNode({ ...difference, folder: node, node: folder });
@@ -169,7 +176,7 @@ function findErrorLine(
   unknownField: string | null,
 ): number | null {
   const field = unknownField?.split('.') ?? [];
-  const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
+  const document = documents.find((one) => getDocumentValue([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
   const line = /\(line (\d+)\)/.exec(message)?.[1];
   return line === undefined ? null : Number(line);

@@ -1,5 +1,5 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import type { FolderFileError, FolderNote, MissingPart } from '../domain/drift/drift-state.ts';
+import type { FolderFileError, FolderNote, PartialReadReason } from '../domain/drift/drift-state.ts';
 import type { ProgramRunner } from '../talosctl/child.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { ParsedFile } from './list-files.ts';
@@ -71,7 +71,7 @@ export function parsePatchFolder(
 }
 
 /** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
-export function findUnreadablePatch({ lost }: PatchFolder, own: readonly PatchFile[]): MissingPart | null {
+export function findUnreadablePatch({ lost }: PatchFolder, own: readonly PatchFile[]): PartialReadReason | null {
   if (lost) return errorToMissingPart(lost);
   const broken = own.find(({ problem }) => problem !== undefined);
   return broken ? { reason: broken.problem ?? '', next: correctFileRemedy, reportedAt: broken.file } : null;
@@ -119,7 +119,7 @@ export interface DecryptionTools {
 
 /** Either the user has not allowed the decrypting program yet (`asks`), or `note` explains the failure. */
 interface DecryptionFailure {
-  readonly missing: MissingPart;
+  readonly missing: PartialReadReason;
   readonly asks?: readonly string[];
   readonly note?: FolderNote;
 }

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../domain/command-line.ts';
 import type { PreparedMachine } from '../domain/deploy/choices.ts';
 import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
-import { valueAt } from '../domain/drift/facts-of.ts';
+import { getDocumentValue } from '../domain/drift/facts-of.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { AppError } from '../text/errors.ts';
@@ -50,7 +50,7 @@ async function readConfigurations(
 }
 
 const getInstallDisk = ({ documents }: FolderConfiguration): string | null => {
-  const disk = valueAt(documents, 'v1alpha1', 'machine', 'install', 'disk');
+  const disk = getDocumentValue(documents, 'v1alpha1', 'machine', 'install', 'disk');
   return typeof disk === 'string' && disk !== '' ? disk : null;
 };
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { placeText } from '../domain/drift/difference.ts';
-import { closeValues } from '../domain/drift/open-values.ts';
+import { formatConfigLocation } from '../domain/drift/difference.ts';
+import { resolvePlaceholders } from '../domain/drift/open-values.ts';
 import type { ProgramRunner } from '../talosctl/child.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
@@ -99,9 +99,9 @@ export const withValidatedConfigFile = <T>(
 ): Promise<T> =>
   withPrivateFile(`${hostname}.yaml`, text, async (file) => {
     const read = parseConfigDocuments(text);
-    const open = 'documents' in read ? closeValues(read.documents, []).open : null;
+    const open = 'documents' in read ? resolvePlaceholders(read.documents, []).open : null;
     if (open) {
-      const message = `the configuration of ${hostname} has no value for ${placeText(open)}`;
+      const message = `the configuration of ${hostname} has no value for ${formatConfigLocation(open)}`;
       throw new AppError(
         'configuration',
         message,

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { talosTuiLine } from '../domain/command-line.ts';
-import { isGuessed } from '../domain/drift/assignment.ts';
-import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
+import { isGuessedAssignment } from '../domain/drift/assignment.ts';
+import type { ConfigDifference, ConfigurationDocument } from '../domain/drift/difference.ts';
 import type {
   FolderConfiguration,
   FolderFileError,
+  FolderLocation,
   FolderNote,
-  FolderPlace,
-  MissingPart,
+  PartialReadReason,
 } from '../domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../domain/drift/facts-of.ts';
-import { deletionsIn } from '../domain/drift/layers.ts';
-import { says } from '../domain/drift/left-to-node.ts';
-import { userKey } from '../domain/own-keys.ts';
+import { listDeletions } from '../domain/drift/layers.ts';
+import { hasInstallSetting } from '../domain/drift/left-to-node.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { findToolSetting, resolveDesiredVersions, type ToolSetting, withVersionPrefix } from './forms/layer.ts';
@@ -86,8 +86,8 @@ const valuesFieldBySetting: Partial<Record<ToolSetting, keyof ClusterValues>> = 
 function locateDifference(
   { valuesFile }: PatchFolder,
   patches: readonly PatchFile[],
-  difference: Difference,
-): FolderPlace | null {
+  difference: ConfigDifference,
+): FolderLocation | null {
   const location = locateInPatches(patches, difference);
   if (location) return location;
   const field = valuesFieldBySetting[findToolSetting(difference) ?? 'talos'];
@@ -124,14 +124,14 @@ function buildPartialConfig(
 }
 
 /** Explains why talosctl cannot generate a configuration with these patches, or returns undefined if it can. */
-const findPatchBlocker = (folder: PatchFolder, own: readonly PatchFile[]): MissingPart | undefined =>
+const findPatchBlocker = (folder: PatchFolder, own: readonly PatchFile[]): PartialReadReason | undefined =>
   findUnreadablePatch(folder, own) ?? own.find(({ closed }) => closed)?.closed;
 
 /** While any patch's nodes are only guessed, no node is known to match the folder. */
-function findGuessedPatchBlocker({ assignments }: PatchFolder): MissingPart | null {
-  const guess = assignments?.patches.find(isGuessed);
+function findGuessedPatchBlocker({ assignments }: PatchFolder): PartialReadReason | null {
+  const guess = assignments?.patches.find(isGuessedAssignment);
   if (!guess) return null;
-  const keys = `${userKey('compare', 'c')}, then ${userKey('assign-patches', 'P')}`;
+  const keys = `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('assign-patches', 'P')}`;
   return {
     reason: `the folder does not say which nodes get ${guess.file}`,
     next: `Assign the patches: press ${keys}, or run ${talosTuiLine('apply')}.`,
@@ -148,12 +148,12 @@ interface NodeRenderJob {
   readonly its: Pick<FolderConfiguration, 'file' | 'addresses' | 'locate'>;
   readonly role: 'controlplane' | 'worker';
   /** Builds a partial configuration from only the values in these patches. */
-  toPartial(subset: readonly PatchFile[], missing: MissingPart, refused?: PatchFile): FolderConfiguration;
+  toPartial(subset: readonly PatchFile[], missing: PartialReadReason, refused?: PatchFile): FolderConfiguration;
 }
 
 /** Returns true if no patch sets this, so each node keeps its own value. */
 const isLeftToNode = (patches: readonly PatchFile[], setting: 'installer' | 'disk'): boolean =>
-  !patches.some(({ documents }) => says(documents, setting));
+  !patches.some(({ documents }) => hasInstallSetting(documents, setting));
 
 type DecryptedSecrets = Extract<SecretsResult, { readonly documents: unknown }> & {
   /** If set, the secrets come from the running cluster rather than the folder. */
@@ -268,7 +268,7 @@ export async function renderPatchFolder(
         ...{ installer: isLeftToNode(own, 'installer'), disk: isLeftToNode(own, 'disk') },
         ...(closed && { secrets: true }),
       };
-      const deletes = deletionsIn(own.flatMap((patch) => patch.documents));
+      const deletes = listDeletions(own.flatMap((patch) => patch.documents));
       const found = { documents, leftToNode, deletes, hasDefaults: true } as const;
       const entry = {
         ...{ ...getConfigurationFacts(documents), hostname: null },
@@ -294,7 +294,7 @@ export async function renderPatchFolder(
     const its = {
       file: own.at(-1)?.file ?? folder.secrets.file,
       addresses: [address],
-      locate: (difference: Difference) => locateDifference(folder, own, difference),
+      locate: (difference: ConfigDifference) => locateDifference(folder, own, difference),
     };
     const toPartial: NodeRenderJob['toPartial'] = (subset, missing, refused) =>
       createEmptyEntry({ ...its, ...buildPartialConfig(folder, node, subset, refused), missing });

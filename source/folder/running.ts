@@ -1,5 +1,5 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { firstLabel } from '../domain/drift/match-nodes.ts';
+import { getShortHostname } from '../domain/drift/match-nodes.ts';
 
 export interface RunningNode {
   readonly address: string;
@@ -30,11 +30,11 @@ export interface RunningCluster {
 
 /** Returns the name by which patches and config.json refer to the node. */
 export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
-  hostname === null ? address : firstLabel(hostname);
+  hostname === null ? address : getShortHostname(hostname);
 
 /** Returns true if a file or patch with this name is for the node. */
 export const hasRunningNodeName = ({ hostname, address }: RunningNode, name: string): boolean =>
-  name === address || (hostname !== null && [firstLabel(hostname), hostname].includes(name.toLowerCase()));
+  name === address || (hostname !== null && [getShortHostname(hostname), hostname].includes(name.toLowerCase()));
 
 /** `talosctl gen config` needs these besides secrets and patches, because its defaults are for a new cluster. */
 export interface GenConfigInputs {

@@ -1,6 +1,6 @@
 import type { TalosKeyPair } from '../config/client-certificate.ts';
 import { readConfigurationFile } from '../config/read-file.ts';
-import { valueAt } from '../domain/drift/facts-of.ts';
+import { getDocumentValue } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
@@ -20,7 +20,7 @@ export async function readTalosAuthority(
   const read = parseConfigDocuments(text);
   const caPath = isConfiguration ? ['machine', 'ca'] : ['certs', 'os'];
   const [crt, key] = ['crt', 'key'].map((name) =>
-    'documents' in read ? valueAt(read.documents, 'v1alpha1', ...caPath, name) : null,
+    'documents' in read ? getDocumentValue(read.documents, 'v1alpha1', ...caPath, name) : null,
   );
   if (typeof crt !== 'string' || typeof key !== 'string') {
     throw new AppError('configuration', `${path} has no certificate and key in ${caPath.join('.')}`);

@@ -1,14 +1,14 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { FolderPlace, VersionEdit, VersionEdits } from '../domain/drift/drift-state.ts';
+import type { FolderLocation, PendingVersionEdits, VersionEdit } from '../domain/drift/drift-state.ts';
 import { parseVariables } from './forms/fill.ts';
 import { replaceFileContents } from './write.ts';
 
 /** Pairs a version in the folder with the version that is running. */
 export interface VersionUpdate {
   /** The location has the file's full path. */
-  readonly place: FolderPlace;
+  readonly place: FolderLocation;
   /** `from` and `to` are versions without a "v", or schematic IDs. */
   readonly from: string;
   readonly to: string;
@@ -42,11 +42,14 @@ function createTextCache(folder: string) {
 }
 
 /** Finds the lines that need a newer version. Files signed by SOPS are left alone. */
-export async function findVersionEdits(folder: string, versions: readonly VersionUpdate[]): Promise<VersionEdits> {
+export async function findVersionEdits(
+  folder: string,
+  versions: readonly VersionUpdate[],
+): Promise<PendingVersionEdits> {
   const texts = createTextCache(folder);
   const edits = new Map<string, VersionEdit>();
 
-  async function tryAt(location: FolderPlace, version: VersionUpdate): Promise<boolean> {
+  async function tryAt(location: FolderLocation, version: VersionUpdate): Promise<boolean> {
     const lines = await texts.lines(location.file);
     const before = lines[location.line - 1] ?? '';
     const file = path.relative(folder, location.file);
@@ -86,7 +89,7 @@ export async function findVersionEdits(folder: string, versions: readonly Versio
  * Writes only the lines that were shown to the user, and returns the files that were written.
  * @throws a file system error, or an Error if a file has changed since it was read (nothing is written then)
  */
-export async function writeVersionEdits({ folder, edits, texts }: VersionEdits): Promise<readonly string[]> {
+export async function writeVersionEdits({ folder, edits, texts }: PendingVersionEdits): Promise<readonly string[]> {
   const changes = Object.entries(texts).map(([file, before]) => {
     const parts = before.split(lineEndPattern);
     for (const edit of edits.filter((one) => one.file === file)) parts[2 * (edit.line - 1)] = edit.after;

@@ -1,11 +1,16 @@
 import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
-import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderFileError, FolderPlace, MissingPart } from '../domain/drift/drift-state.ts';
-import { type ConfigurationFacts, getConfigurationFacts, valueAt } from '../domain/drift/facts-of.ts';
-import { withLayers } from '../domain/drift/layers.ts';
-import { userKey } from '../domain/own-keys.ts';
+import type { ConfigDifference, ConfigurationDocument } from '../domain/drift/difference.ts';
+import type {
+  FolderConfiguration,
+  FolderFileError,
+  FolderLocation,
+  PartialReadReason,
+} from '../domain/drift/drift-state.ts';
+import { type ConfigurationFacts, getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
+import { withPatchLayers } from '../domain/drift/layers.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
 import type { ParsedFile } from './list-files.ts';
 import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
 import { type FileReadResult, isParsedFile, type UnreadableFile } from './read-files.ts';
@@ -14,7 +19,7 @@ import { hasSopsMetadata, withoutSopsMetadata } from './sops.ts';
 
 type LocatableDocuments = Pick<ParsedFile, 'documents' | 'lineOf'>;
 
-type FieldReference = Pick<Difference, 'kind' | 'name'> & { readonly path: readonly (string | number)[] };
+type FieldReference = Pick<ConfigDifference, 'kind' | 'name'> & { readonly path: readonly (string | number)[] };
 
 const mainDocumentField = (...steps: readonly string[]): FieldReference => ({
   kind: 'v1alpha1',
@@ -34,7 +39,7 @@ const installerImageFields = [
 const kubeletImageFields = [mainDocumentField('machine', 'kubelet', 'image'), documentField('KubeletConfig', 'image')];
 
 /** A running version has no field of its own, so the fields of the image that sets it are used. */
-function getDifferenceFields({ kind, name, path: steps }: Difference): readonly FieldReference[] {
+function getDifferenceFields({ kind, name, path: steps }: ConfigDifference): readonly FieldReference[] {
   if (kind === 'running') return steps[0] === 'Kubernetes' ? kubeletImageFields : installerImageFields;
   return [{ kind, name, path: steps.map((step) => (typeof step === 'string' ? step : (step.index ?? -1))) }];
 }
@@ -48,11 +53,11 @@ const truncateAtFirstList = (steps: FieldReference['path']): readonly string[] =
 
 function hasField({ documents }: LocatableDocuments, { kind, name, path: steps }: FieldReference): boolean {
   const same = documents.filter((one) => one.kind === kind && one.name === name);
-  return same.some((one) => valueAt([one], kind, ...truncateAtFirstList(steps)) !== undefined);
+  return same.some((one) => getDocumentValue([one], kind, ...truncateAtFirstList(steps)) !== undefined);
 }
 
 /** Returns the line of the patch that sets the value, or null if the patch does not have the field. */
-export function findLineInPatch(patch: LocatableDocuments, difference: Difference): number | null {
+export function findLineInPatch(patch: LocatableDocuments, difference: ConfigDifference): number | null {
   const field = getDifferenceFields(difference).find((one) => hasField(patch, one));
   return field ? patch.lineOf(field, truncateAtFirstList(field.path)) : null;
 }
@@ -60,8 +65,8 @@ export function findLineInPatch(patch: LocatableDocuments, difference: Differenc
 /** The last patch that has the field wins. */
 export function locateInPatches(
   patches: readonly (LocatableDocuments & Pick<ParsedFile, 'file'>)[],
-  difference: Difference,
-): FolderPlace | null {
+  difference: ConfigDifference,
+): FolderLocation | null {
   for (const patch of patches.toReversed()) {
     const line = findLineInPatch(patch, difference);
     if (line !== null) return { file: patch.file, line };
@@ -70,7 +75,7 @@ export function locateInPatches(
 }
 
 /** Returns the line of a complete configuration that has the value, or else of the innermost enclosing field. */
-function findLineInConfig(file: LocatableDocuments, difference: Difference): number {
+function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference): number {
   const fields = getDifferenceFields(difference);
   const field = fields.find((one) => hasField(file, one)) ?? fields[0];
   return (field && file.lineOf(field, field.path)) ?? 1;
@@ -89,15 +94,15 @@ export const formatFolderError = ({ file, line, reason }: FolderFileError): stri
 export const correctFileRemedy = 'Correct it there.';
 
 /** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
-export const refreshHint = (): string => `press ${userKey('refresh', 'r')}, or run the command again.`;
+export const refreshHint = (): string => `press ${actionKeyLabel('refresh', 'r')}, or run the command again.`;
 
 /** Names the keys that lead to the prompt for allowing the folder's program. */
-export const allowKeysText = (): string => `${userKey('compare', 'c')}, then ${userKey('allow', 't')}`;
+export const allowKeysText = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
 
 export const allowProgramRemedy = (program: string): string =>
   `Allow ${program}: press ${allowKeysText()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
-export const errorToMissingPart = (mistake: FolderFileError): MissingPart => ({
+export const errorToMissingPart = (mistake: FolderFileError): PartialReadReason => ({
   reason: formatFolderError(mistake),
   next: mistake.next ?? correctFileRemedy,
   reportedAt: mistake.file,
@@ -140,7 +145,7 @@ export const isTalosDocument = ({ value }: ConfigurationDocument): boolean =>
 function checkMachineType(file: FileReadResult): FileReadResult {
   if (!isParsedFile(file) || getConfigurationFacts(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
-    valueAt(file.documents, mainDocumentId.kind, ...path),
+    getDocumentValue(file.documents, mainDocumentId.kind, ...path),
   );
   if (type === undefined || (version !== 'v1alpha1' && cluster === undefined)) return file;
   const line = file.lineOf(mainDocumentId, ['machine', 'type']);
@@ -163,12 +168,12 @@ const sopsSecretsText = 'secrets that are encrypted with SOPS';
 
 /** A patch may set `machine.type` too, but it has no token and no certificate authority. */
 const hasCredentials = ({ documents }: ParsedFile): boolean =>
-  ['token', 'ca'].some((field) => valueAt(documents, mainDocumentId.kind, 'machine', field) !== undefined);
+  ['token', 'ca'].some((field) => getDocumentValue(documents, mainDocumentId.kind, 'machine', field) !== undefined);
 
 /** The output of `gen config` has all of these fields, even with its secrets removed. */
 const isGenConfigOutput = ({ documents }: ParsedFile): boolean =>
   [['version'], ['machine', 'kubelet', 'image'], ['machine', 'features'], ['cluster', 'controlPlane']].every(
-    (steps) => valueAt(documents, mainDocumentId.kind, ...steps) !== undefined,
+    (steps) => getDocumentValue(documents, mainDocumentId.kind, ...steps) !== undefined,
   );
 
 export function findCompleteConfigs(allFiles: readonly FileReadResult[]): FolderEntries {
@@ -186,7 +191,7 @@ export function findCompleteConfigs(allFiles: readonly FileReadResult[]): Folder
     const { file, documents } = one;
     const facts = getConfigurationFacts(documents);
     if (facts.role === null || !(hasBase || hasCredentials(one) || isGenConfigOutput(one))) return [];
-    const locate = (difference: Difference) => ({ file, line: findLineInConfig(one, difference) });
+    const locate = (difference: ConfigDifference) => ({ file, line: findLineInConfig(one, difference) });
     isEncrypted ||= hasSopsMetadata(documents);
     return [{ ...facts, file, documents: withoutSopsMetadata(documents), locate }];
   });
@@ -228,7 +233,7 @@ export function withAdjacentPatches(
     const isLikely = /patch/i.test(patch.file) && canPatchApply(guessPatchTarget(patch.file), entry);
     if (!(isFor(patch.file, entry) ?? isLikely)) return false;
     if (!isParsedFile(patch)) return true;
-    const merged = withLayers(entry.documents, [withoutSopsMetadata(patch.documents)]);
+    const merged = withPatchLayers(entry.documents, [withoutSopsMetadata(patch.documents)]);
     return compareConfigurations(merged, entry.documents, () => null).length > 0;
   }
 

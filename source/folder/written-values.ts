@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
-import type { Assignments } from '../domain/drift/assignment.ts';
-import type { Difference } from '../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderFileError, FolderPlace } from '../domain/drift/drift-state.ts';
+import type { PatchAssignments } from '../domain/drift/assignment.ts';
+import type { ConfigDifference } from '../domain/drift/difference.ts';
+import type { FolderConfiguration, FolderFileError, FolderLocation } from '../domain/drift/drift-state.ts';
 import type { ParsedFile } from './list-files.ts';
 import type { PatchFile } from './patches.ts';
 import { type FileReadResult, isParsedFile } from './read-files.ts';
@@ -87,7 +87,7 @@ export interface FolderSourceLocator {
    * Returns the full path and line that set a value of a node, or null if they are unknown.
    * @param file - the file that the node was compared with
    */
-  place(address: string, file: string, difference: Difference): FolderPlace | null;
+  place(address: string, file: string, difference: ConfigDifference): FolderLocation | null;
   /** Returns the destination of a patch for one node, or for all nodes if `address` is null. */
   home(address: string | null, file: string): PatchDestination;
 }
@@ -114,7 +114,7 @@ export interface PatchFolder {
   /** This is the file that defines those values, if there is one. */
   readonly valuesFile: ParsedFile | null;
   /** This says which nodes get which patch, and why. It is absent for the standard layout with secrets. */
-  readonly assignments?: Assignments;
+  readonly assignments?: PatchAssignments;
 }
 
 /** Handles folders of complete configurations and folders of talosctl patches. */

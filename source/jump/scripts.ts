@@ -1,4 +1,4 @@
-import { quoteLine } from '../domain/shell-quote.ts';
+import { quoteRemoteCommand } from '../domain/shell-quote.ts';
 import { rawOutputEnvironment } from '../talosctl/early-child.ts';
 
 /**
@@ -39,7 +39,7 @@ const escapeLineBreaks = (script: string): string => script.replaceAll('\\', '\\
  */
 export function buildScriptCommand(script: string, args: readonly string[]): string {
   const whole = escapeLineBreaks(`shift\necho ${outputStartMarker}\necho ${outputStartMarker} >&2\n${script}`);
-  return `exec ${quoteLine(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...args])}`;
+  return `exec ${quoteRemoteCommand(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...args])}`;
 }
 
 /** These lines set the same environment variables that a local talosctl gets. */
@@ -134,7 +134,7 @@ export const workerCommand = buildScriptCommand(workerScript, []);
 
 /** Returns a request line for the worker script. `args` holds the program and its arguments. */
 export const formatWorkerRequest = (mark: string, args: readonly string[]): string =>
-  `${mark} ${escapeLineBreaks(quoteLine(args))}\n`;
+  `${mark} ${escapeLineBreaks(quoteRemoteCommand(args))}\n`;
 
 /** The command writes a private remote file from input in the format of `encodeFileLines`. */
 export const buildStoreFileCommand = (file: string): string =>

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { KubernetesReport, Upgrader } from '../domain/preflight/survey.ts';
-import { tupprSuspension } from '../domain/preflight/upgraders.ts';
-import type { MachineInstance } from '../domain/preflight/virtual-machines.ts';
+import type { KubernetesReport, UpgradeControllerObject } from '../domain/preflight/survey.ts';
+import { tupprSuspendAnnotation } from '../domain/preflight/upgraders.ts';
+import type { VirtualMachineInstance } from '../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../domain/storage/drivers.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { conditionsSchema, nullableListSchema } from './schemas.ts';
@@ -10,8 +10,8 @@ import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from '
 /** Lists the other software in the cluster that affects a plan. */
 interface AddOns {
   readonly drivers: readonly CsiDriver[];
-  readonly instances: readonly MachineInstance[];
-  readonly upgraders: readonly Upgrader[];
+  readonly instances: readonly VirtualMachineInstance[];
+  readonly upgraders: readonly UpgradeControllerObject[];
   readonly unread: NonNullable<KubernetesReport['unread']>;
 }
 
@@ -64,7 +64,7 @@ const vmInstanceSchema = z.object({
 });
 const kubevirtSchema = z.object({ spec: z.object({ configuration: evictionStrategySchema }).nullish() });
 
-async function readVmInstances(read: ResourceReader): Promise<readonly MachineInstance[]> {
+async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMachineInstance[]> {
   const [instances, [kubevirt]] = await Promise.all([
     read('kubevirt.io/v1', 'virtualmachineinstances', vmInstanceSchema),
     read('kubevirt.io/v1', 'kubevirts', kubevirtSchema),
@@ -82,20 +82,20 @@ async function readVmInstances(read: ResourceReader): Promise<readonly MachineIn
 const versionFieldSchema = z.object({ version: textSchema }).nullish();
 
 /** These fields come from tuppr's api/v1alpha1. */
-const createTupprSchema = (product: Upgrader['product']) =>
+const createTupprSchema = (product: UpgradeControllerObject['product']) =>
   z
     .object({
       metadata: metadataSchema,
       spec: z.object({ talos: versionFieldSchema, kubernetes: versionFieldSchema }).nullish(),
     })
-    .transform(({ metadata: { name, annotations }, spec }): Upgrader[] => [
+    .transform(({ metadata: { name, annotations }, spec }): UpgradeControllerObject[] => [
       {
         program: 'tuppr',
         kind: `${product}Upgrade`,
         name,
         product,
         version: (spec?.talos ?? spec?.kubernetes)?.version || null,
-        isSuspended: Object.hasOwn(annotations ?? {}, tupprSuspension),
+        isSuspended: Object.hasOwn(annotations ?? {}, tupprSuspendAnnotation),
       },
     ]);
 
@@ -114,7 +114,7 @@ const upgradePlanSchema = z
         .nullish(),
     }),
   })
-  .transform(({ metadata: { namespace, name }, spec }): Upgrader[] => {
+  .transform(({ metadata: { namespace, name }, spec }): UpgradeControllerObject[] => {
     const job = JSON.stringify([name, spec.upgrade, spec.secrets]);
     if (!/talos|\/tnu\b/i.test(job)) return [];
     return [
@@ -129,7 +129,7 @@ const upgradePlanSchema = z
     ];
   });
 
-async function readUpgraders(read: ResourceReader): Promise<readonly Upgrader[]> {
+async function readUpgraders(read: ResourceReader): Promise<readonly UpgradeControllerObject[]> {
   const tuppr = 'tuppr.home-operations.com/v1alpha1';
   const upgraders = await Promise.all([
     read(tuppr, 'talosupgrades', createTupprSchema('Talos')),

@@ -1,5 +1,5 @@
-import { cordonPatch } from '../domain/kubernetes-nodes.ts';
-import { isEvicted } from '../domain/preflight/disruptions.ts';
+import { buildCordonPatch } from '../domain/kubernetes-nodes.ts';
+import { isEvictedByDrain } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
@@ -18,7 +18,7 @@ export async function cordonNode(
   limits: ApiRequestOptions,
 ): Promise<void> {
   await withKubernetesClient(kubeconfig, limits, (api) =>
-    api.patch(`/api/v1/nodes/${encodeURIComponent(name)}`, `the node ${name}`, cordonPatch(cordoned)),
+    api.patch(`/api/v1/nodes/${encodeURIComponent(name)}`, `the node ${name}`, buildCordonPatch(cordoned)),
   );
 }
 
@@ -67,7 +67,7 @@ export function evictPods(
   const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
   return withKubernetesClient(kubeconfig, limits, async (api) => {
     const pods = await readResourceList(api, { ...podsListRequest, fieldSelector });
-    const evictable = pods.filter((pod) => isEvicted(pod) && !(keepsUnmanaged && pod.controller === null));
+    const evictable = pods.filter((pod) => isEvictedByDrain(pod) && !(keepsUnmanaged && pod.controller === null));
     return Promise.all(
       evictable.map(async ({ namespace, name, isTerminating }): Promise<RemainingPod> => {
         const pod = `${namespace}/${name}`;

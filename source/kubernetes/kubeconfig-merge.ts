@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isSeq, Pair, type ToStringOptions, type YAMLMap, type YAMLSeq } from 'yaml';
-import type { EntryPlan, KubeconfigOffer, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
+import type { AdminKubeconfig, EntryPlan, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
 import {
   type ClusterKubeconfig,
   type KubeconfigFields,
@@ -150,7 +150,7 @@ function stringifyDocument(document: Document, text: string): string {
  * Parses a cluster's kubeconfig. The result holds its secrets but never prints them.
  * @throws AppError `configuration`, whose message never includes the kubeconfig's content
  */
-export function parseClusterKubeconfig(text: string): KubeconfigOffer {
+export function parseClusterKubeconfig(text: string): AdminKubeconfig {
   const offer = readClusterKubeconfig(text);
   return {
     offered: offer.offered,

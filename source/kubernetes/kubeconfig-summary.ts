@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, parseDocument } from 'yaml';
 import * as z from 'zod';
-import type { FileSummary, Offered } from '../domain/kubeconfig/types.ts';
+import type { AdminKubeconfigInfo, KubeconfigSummary } from '../domain/kubeconfig/types.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
 /** Only `offered` may be shown to the user. The entries contain secrets. */
 export interface ClusterKubeconfig {
-  readonly offered: Offered;
+  readonly offered: AdminKubeconfigInfo;
   readonly cluster: KubeconfigFields;
   readonly user: KubeconfigFields;
   readonly context: KubeconfigFields;
@@ -113,7 +113,7 @@ export function readKubeconfigContent(document: Document): z.output<typeof kubec
 const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** Summarises an existing kubeconfig. Throws an AppError `configuration` if it is unreadable. */
-export function summarizeKubeconfig(text: string, { cluster, user }: ClusterKubeconfig): FileSummary {
+export function summarizeKubeconfig(text: string, { cluster, user }: ClusterKubeconfig): KubeconfigSummary {
   const file = readKubeconfigContent(parseKubeconfigYaml(text));
   const server = (value: unknown): string | null => {
     const { server: address } = (value ?? {}) as { server?: unknown };

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type ListedWorkloads, staticPodId, type Workload } from '../domain/run/workloads.ts';
+import { getStaticPodId, type ListedWorkloads, type Workload } from '../domain/run/workloads.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
@@ -66,7 +66,7 @@ function toWorkloads(pod: Pod, node: string): readonly Workload[] {
   return [
     {
       kind: isStatic ? 'static pod' : 'DaemonSet pod',
-      id: `${namespace}/${isStatic ? staticPodId(name, node) : owner.name}`,
+      id: `${namespace}/${isStatic ? getStaticPodId(name, node) : owner.name}`,
       name: `${namespace}/${name}`,
       problem: describePodProblem(pod),
       restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import { reportDisruptions } from '../domain/preflight/disruptions.ts';
+import { buildDisruptionReport } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
-import { uncheckedStorage } from '../domain/storage/drivers.ts';
-import type { CoreObjects } from '../domain/storage/systems/system.ts';
+import { findUncheckedStorage } from '../domain/storage/drivers.ts';
+import type { CoreKubernetesObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { readAddOns } from './add-ons.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
@@ -118,12 +118,12 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
       readDeclaredSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
       readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
     ]);
-    const unchecked = uncheckedStorage(
+    const unchecked = findUncheckedStorage(
       drivers,
       storage.map(({ id }) => id),
     );
     return {
-      ...withVirtualMachines(reportDisruptions(core), instances, running),
+      ...withVirtualMachines(buildDisruptionReport(core), instances, running),
       ...(storage.length > 0 && { storage }),
       ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
       ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),
@@ -140,7 +140,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
  */
 export function readStorageSystems(kubeconfig: string, limits: ApiRequestOptions): Promise<readonly StorageReading[]> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
-    let shared: Promise<Omit<CoreObjects, 'pods' | 'now'>> | undefined;
+    let shared: Promise<Omit<CoreKubernetesObjects, 'pods' | 'now'>> | undefined;
     const readShared = async () => {
       const [nodes, budgetItems] = await Promise.all([
         readResourceList(api, nodesListRequest),

@@ -1,7 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import { connect } from 'node:tls';
-import type { Readyz } from '../domain/upgrade-k8s/serving.ts';
+import type { ReadyzResult } from '../domain/upgrade-k8s/serving.ts';
 import { AppError } from '../text/errors.ts';
 import type { ApiRequestOptions } from './api.ts';
 import { createApiError, toConnectionError, toHttpStatusError } from './failures.ts';
@@ -63,7 +63,7 @@ async function readResponse(sent: http.ClientRequest): Promise<{ readonly status
 const parseFailedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
-async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: ReadyzLimits): Promise<Readyz> {
+async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: ReadyzLimits): Promise<ReadyzResult> {
   const named = { ...connection, url: serverUrl };
   const controller = new AbortController();
   const giveUpAfter = (ms: number) => setTimeout(() => controller.abort(ms), ms);
@@ -98,7 +98,7 @@ export async function checkReadyz(
   kubeconfig: string,
   { host, port }: { readonly host: string; readonly port: number },
   limits: ReadyzLimits,
-): Promise<Readyz> {
+): Promise<ReadyzResult> {
   const serverUrl = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
   if (serverUrl === null) return { kind: 'unasked', problem: 'its address is not valid' };
   try {

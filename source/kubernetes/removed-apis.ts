@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { compareMinors } from '../domain/minors.ts';
-import { counted } from '../domain/words.ts';
+import { pluralize } from '../domain/words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { unreadableResponseError } from './failures.ts';
@@ -84,7 +84,7 @@ export function readRemovedApiUsage(
     return {
       requested: findRequestedRemovedApis(metrics, from, to),
       lost: resources.flatMap((resource, index) =>
-        counts[index] ? [`${counted(counts[index], 'object')} of ${resource}`] : [],
+        counts[index] ? [`${pluralize(counts[index], 'object')} of ${resource}`] : [],
       ),
     };
   });

@@ -1,9 +1,15 @@
 import * as z from 'zod';
-import { isAddress } from '../domain/address.ts';
+import { isIpAddress } from '../domain/address.ts';
 import { parseTimestamp } from '../domain/age.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
-import type { DisruptionBudget, LabelledNode, NodeTerm, Pod, Toleration } from '../domain/preflight/disruptions.ts';
+import type {
+  DisruptionBudget,
+  LabelledNode,
+  NodeSelectorTerm,
+  Pod,
+  Toleration,
+} from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
@@ -68,7 +74,7 @@ const tolerationsSchema = nullableListSchema(
 const internalAddressesSchema = nullableListSchema(
   z.object({ type: optionalStringSchema, address: lineSchema }),
 ).transform((addresses) =>
-  addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isAddress(address) ? [address] : [])),
+  addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
 );
 
 /** Parses one item of `GET /api/v1/nodes`. */
@@ -159,7 +165,7 @@ const podPlacementSchema = z.object({
 });
 
 /** The Gt and Lt operators are rare and are treated as satisfied, so that they raise no false warning. */
-function getNodeTerms({ nodeSelector, affinity }: z.output<typeof podPlacementSchema>): readonly NodeTerm[] {
+function getNodeTerms({ nodeSelector, affinity }: z.output<typeof podPlacementSchema>): readonly NodeSelectorTerm[] {
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
   return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({

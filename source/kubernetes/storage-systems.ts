@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { FailureKind } from '../domain/failure.ts';
-import { isFields } from '../domain/fields.ts';
-import { declaredSystems, judgeSystem } from '../domain/storage/systems/all.ts';
-import { ObjectField, ShapeError } from '../domain/storage/systems/field.ts';
-import type { CoreObjects, ObjectList, StorageSystem } from '../domain/storage/systems/system.ts';
+import { isPlainObject } from '../domain/fields.ts';
+import { evaluateStorageSystem, supportedStorageSystems } from '../domain/storage/systems/all.ts';
+import { ObjectField, ObjectShapeError } from '../domain/storage/systems/field.ts';
+import type { CoreKubernetesObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
@@ -24,7 +24,7 @@ interface ObjectReaders {
     readonly item: z.ZodType;
   }) => Promise<readonly unknown[]>;
   /** @param pods - a label selector; null if no pods are needed */
-  readonly core: (pods: string | null) => Promise<CoreObjects>;
+  readonly core: (pods: string | null) => Promise<CoreKubernetesObjects>;
 }
 
 const apiGroupsSchema = z.object({
@@ -63,7 +63,7 @@ export async function discoverApiGroups(api: KubernetesClient): Promise<ApiDisco
 
 async function readSystemObjects(
   { group, version }: StorageSystem,
-  [resource, { api, isOptional, parse }]: readonly [string, ObjectList<unknown>],
+  [resource, { api, isOptional, parse }]: readonly [string, ObjectListSpec<unknown>],
   sources: ObjectReaders,
 ): Promise<readonly unknown[]> {
   const name = api === undefined ? `${resource}.${group}` : resource;
@@ -78,7 +78,7 @@ async function readSystemObjects(
     // A kind whose CRD is not installed has no objects.
     if (isAppErrorOfKind(error, 'unimplemented')) return [];
     const failure =
-      error instanceof ShapeError
+      error instanceof ObjectShapeError
         ? new AppError('parse', `talos-tui does not understand ${name}: ${error.message}`)
         : error;
     if (isOptional && failure instanceof AppError && failure.kind !== 'cancelled') return [];
@@ -97,7 +97,7 @@ async function readStorageSystem(system: StorageSystem, sources: ObjectReaders):
   const first = await read(true);
   if (first.every(([, objects]) => objects.length === 0)) return null;
   const [core, rest] = await Promise.all([sources.core(system.pods), read(false)]);
-  return judgeSystem(system, Object.fromEntries([...first, ...rest]), core);
+  return evaluateStorageSystem(system, Object.fromEntries([...first, ...rest]), core);
 }
 
 /** Every string in a reading is sanitised here, so that no storage system declaration can forget one. */
@@ -105,7 +105,7 @@ function sanitizeDeep(value: unknown): unknown {
   // A string without spaces may be a name, which must stay exact.
   if (typeof value === 'string') return value.includes(' ') ? sanitizeMessage(value) : sanitizeLine(value);
   if (Array.isArray(value)) return value.map(sanitizeDeep);
-  if (!isFields(value)) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, sanitizeDeep(part)]));
 }
 
@@ -116,7 +116,7 @@ export async function readDeclaredSystems(
 ): Promise<readonly StorageReading[]> {
   if ('problem' in discovery) return [{ id: 'storage', title: 'Storage', problem: discovery.problem }];
   const readings = await Promise.all(
-    declaredSystems.map(async (system) => {
+    supportedStorageSystems.map(async (system) => {
       const { id, title, group, version } = system;
       const versions = discovery.groups ? discovery.groups.get(group) : [version];
       if (versions === undefined) return null;

@@ -1,6 +1,6 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
-import { createArchive, type LogArchive } from '../domain/logs/archive.ts';
+import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import { type Audit, openAudit, withIds } from '../state/audit.ts';
@@ -115,7 +115,7 @@ function openLogs(
   client: TalosClient,
 ): Pick<Engine, 'log' | 'archive' | 'logTail'> {
   const log = createLogStore();
-  const archive = createArchive(logs.memoryMegabytes * bytesPerMegabyte);
+  const archive = createLogArchive(logs.memoryMegabytes * bytesPerMegabyte);
   const nodeOf = (address: string) => store.getState().nodes.byId[address];
   const logTail = createLogTail({
     store: log,

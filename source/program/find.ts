@@ -9,9 +9,9 @@ import {
 import { getHostEnvironment, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
-import { isAddress, toCanonicalHost } from '../domain/address.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
-import { setOwnKeys } from '../domain/own-keys.ts';
+import { setCustomKeys } from '../domain/own-keys.ts';
 import type { Download } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -111,14 +111,14 @@ export async function find(
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
   // The output of CLI commands also mentions keys of the live view.
-  setOwnKeys(setup.settings.keys);
+  setCustomKeys(setup.settings.keys);
   if (demo !== null) nameInCommands(null);
   return setup;
 }
 
 /** The name resolver is only loaded if a node is given by name. */
 async function addressed(settings: Settings, transport: Transport, places: HostEnvironment): Promise<Addressed> {
-  if (settings.nodes.every((node) => isAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
+  if (settings.nodes.every((node) => isIpAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
   const remembered = readRemembered(getStateFolder(places), settings).nodes;
   return withAddresses({ settings, transport, remembered });

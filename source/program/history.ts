@@ -1,14 +1,14 @@
 import type { PastChange } from '../domain/history.ts';
-import { lastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import { readChanges } from '../state/audit.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
-/** Reads the changes that talos-tui made to the cluster, oldest first. `placeChanges` maps them to current machines. */
+/** Reads the changes that talos-tui made to the cluster, oldest first. `mapChangesToNodes` maps them to current machines. */
 export function readHistory(
   { stateFolder, settings }: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
   { clusterName }: Pick<ClusterState, 'clusterName'>,
 ): readonly PastChange[] {
-  const names = [settings.context, lastValue(clusterName)].filter((name) => name !== null);
+  const names = [settings.context, getLastValue(clusterName)].filter((name) => name !== null);
   return readChanges(stateFolder, { clusterKey: settings.talosconfig?.clusterKey ?? null, names });
 }

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { getEnvVariable, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
-import { hash } from '../domain/hash.ts';
+import { hashText } from '../domain/hash.ts';
 import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
 /** Records the first request and the nodes of the last start with the same flags and working directory. */
@@ -38,7 +38,7 @@ export function startKey(at: HostEnvironment, flags: SettingsFlags): string {
 }
 
 export const getStartCachePath = (at: HostEnvironment, key: string): string =>
-  path.join(getStateFolder(at), 'starts', `${hash(key) % places}.json`);
+  path.join(getStateFolder(at), 'starts', `${hashText(key) % places}.json`);
 
 /** Returns a string that changes whenever the file does. */
 export function readFileStamp(file: string): string {

@@ -1,9 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import type { Settings } from '../config/settings.ts';
-import { isAddress, toCanonicalHost } from '../domain/address.ts';
-import { mergeInventory, type Nodes } from '../domain/inventory.ts';
-import type { KubernetesMachine, Lists } from '../domain/kubernetes-nodes.ts';
-import { type NodeRecord, newNode, nodeName } from '../domain/node.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
+import { mergeInventory, type NodeInventory } from '../domain/inventory.ts';
+import type { KubernetesMachine, MembershipLists } from '../domain/kubernetes-nodes.ts';
+import { createNodeRecord, type NodeRecord, nodeName } from '../domain/node.ts';
 import { withSharedNames } from '../domain/same-names.ts';
 import { pause } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
@@ -34,7 +34,7 @@ export interface NameSources {
 function listEndpointNodePairs({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
   const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(toCanonicalHost);
-  const known = [...new Set(all.filter(isAddress))].slice(0, maxNodesToQuery);
+  const known = [...new Set(all.filter(isIpAddress))].slice(0, maxNodesToQuery);
   const isNode = (endpoint: string): boolean => known.length === 0 || known.includes(toCanonicalHost(endpoint));
   const direct = endpoints.map((endpoint) => [endpoint, toCanonicalHost(endpoint)] as const);
   const through = endpoints.slice(0, 1).flatMap((endpoint) => known.map((node) => [endpoint, node] as const));
@@ -75,11 +75,11 @@ async function resolveByDns(name: string): Promise<string | null> {
   return (await Promise.race([pending, pause(dnsTimeoutMs)]))?.address ?? null;
 }
 
-function buildNodeRecords(lists: Lists, { endpoints }: Settings): readonly NodeRecord[] {
+function buildNodeRecords(lists: MembershipLists, { endpoints }: Settings): readonly NodeRecord[] {
   const hosts = [...new Set(endpoints.map(toCanonicalHost))];
-  const start: Nodes = {
+  const start: NodeInventory = {
     ids: hosts,
-    byId: Object.fromEntries(hosts.map((host) => [host, newNode(host, ['endpoint'])])),
+    byId: Object.fromEntries(hosts.map((host) => [host, createNodeRecord(host, ['endpoint'])])),
   };
   const { ids, byId } = withSharedNames(mergeInventory(start, lists, false));
   return ids.flatMap((id) => byId[id] ?? []);
@@ -88,7 +88,7 @@ function buildNodeRecords(lists: Lists, { endpoints }: Settings): readonly NodeR
 /** A machine that is off may be in no list. Its old address is used only if no other machine has it now. */
 function rememberedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
   const called = Object.entries(remembered)
-    .map(([address, one]) => ({ ...newNode(address, []), announced: { ...one, addresses: [] } }))
+    .map(([address, one]) => ({ ...createNodeRecord(address, []), announced: { ...one, addresses: [] } }))
     .filter((node) => isCalled(node, name));
   const [only, another] = called;
   const isFree = !machines.some((machine) => only && isCalled(machine, only.address));
@@ -109,7 +109,7 @@ export interface ResolvedMachines {
  */
 export async function findMachines(names: readonly string[], sources: NameSources): Promise<ResolvedMachines> {
   const { settings, transport, remembered } = sources;
-  const addresses = new Map(names.filter((name) => isAddress(toCanonicalHost(name))).map((name) => [name, name]));
+  const addresses = new Map(names.filter((name) => isIpAddress(toCanonicalHost(name))).map((name) => [name, name]));
   const missing = (): readonly string[] => names.filter((name) => !addresses.has(name));
   if (missing().length === 0 || !settings.talosconfig) return { addresses, machines: [] };
 
@@ -123,7 +123,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
     );
   }
   const listed = (name: string): string | null => {
-    const called = machines.filter((machine) => isAddress(machine.address) && isCalled(machine, name));
+    const called = machines.filter((machine) => isIpAddress(machine.address) && isCalled(machine, name));
     return onlyNode(name, called)?.address ?? null;
   };
 

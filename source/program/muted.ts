@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
-import { hash } from '../domain/hash.ts';
+import { hashText } from '../domain/hash.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
@@ -10,7 +10,7 @@ type Cluster = Pick<ClusterState, 'clusterKey' | 'context'>;
 
 /** A cluster without a CA, as with Omni, can be identified only by its context. */
 const mutedFile = ({ stateFolder }: Setup, { clusterKey, context }: Cluster): string =>
-  path.join(stateFolder, 'muted', `${clusterKey ?? `context-${hash(context).toString(16)}`}.json`);
+  path.join(stateFolder, 'muted', `${clusterKey ?? `context-${hashText(context).toString(16)}`}.json`);
 
 /** Returns the IDs of the findings muted on the screen. A missing or damaged file mutes nothing. */
 export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] {

@@ -1,5 +1,5 @@
 import { findSimilarName } from '../config/names.ts';
-import { isAlike, toCanonicalHost } from '../domain/address.ts';
+import { isSameHostName, toCanonicalHost } from '../domain/address.ts';
 import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
 import { formatShortList } from '../domain/words.ts';
 import { AppError } from '../text/errors.ts';
@@ -20,7 +20,7 @@ function listNamesAndAddresses(node: NodeRecord): readonly string[] {
 
 /** A short host name also matches. */
 export function isCalled(node: NodeRecord, name: string): boolean {
-  return listNamesAndAddresses(node).some((one) => isAlike(one, name));
+  return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { SettingsFlags } from '../config/settings.ts';
-import type { Order } from '../domain/preflight/plan.ts';
+import type { UpgradeOrder } from '../domain/preflight/plan.ts';
 
 /** These are the names of the built-in practice clusters. */
 export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14'] as const;
@@ -36,7 +36,7 @@ export interface WantedUpgrade {
   readonly leaveOut: readonly string[];
   readonly canary: string | null;
   /** If this is null, the configured order is used. */
-  readonly order: Order | null;
+  readonly order: UpgradeOrder | null;
 }
 
 export interface WantedDeployment {

@@ -1,27 +1,27 @@
-import { getHostname, type Remembered, type Role, roleOfNode } from '../domain/node.ts';
+import { type CachedNodeInfo, getHostname, getNodeRole, type NodeRole } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** Holds the nodes' names from the last start, by address. Their status is never remembered. */
-export type RememberedNodes = Readonly<Record<string, Remembered>>;
+export type RememberedNodes = Readonly<Record<string, CachedNodeInfo>>;
 
 /** This is the form in which `RememberedNodes` is saved to disk. */
 export interface KeptNodes {
   /** This is in ms since the epoch. */
   readonly at: number;
-  readonly nodes: readonly (readonly [address: string, hostname: string, role: Role | null])[];
+  readonly nodes: readonly (readonly [address: string, hostname: string, role: NodeRole | null])[];
 }
 
 const maxSavedNodes = 1000;
 const maxHostnameLength = 253;
-const roles: readonly unknown[] = ['controlplane', 'worker', null] satisfies readonly (Role | null)[];
+const roles: readonly unknown[] = ['controlplane', 'worker', null] satisfies readonly (NodeRole | null)[];
 
-function readEntry(entry: unknown, at: number): readonly [string, Remembered] | null {
+function readEntry(entry: unknown, at: number): readonly [string, CachedNodeInfo] | null {
   if (!Array.isArray(entry)) return null;
   const [address, hostname, role] = entry as readonly unknown[];
   if (typeof address !== 'string' || typeof hostname !== 'string' || !roles.includes(role)) return null;
   const name = sanitizeLine(hostname).slice(0, maxHostnameLength);
-  return name === '' ? null : [address, { hostname: name, role: role as Role | null, at }];
+  return name === '' ? null : [address, { hostname: name, role: role as NodeRole | null, at }];
 }
 
 /** The input comes from a file, so anything damaged or unrecognised is ignored. */
@@ -36,7 +36,7 @@ export function toKeep({ nodes: { ids, byId } }: ClusterState, now: number): Kep
   const nodes = ids.slice(0, maxSavedNodes).flatMap((id) => {
     const node = byId[id];
     const hostname = node ? getHostname(node) : null;
-    return node && hostname !== null ? [[id, hostname, roleOfNode(node)] as const] : [];
+    return node && hostname !== null ? [[id, hostname, getNodeRole(node)] as const] : [];
   });
   return { at: now, nodes };
 }

@@ -2,9 +2,9 @@ import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
 import { chooseKubectlContext } from '../config/kubectl-context.ts';
 import { expandPath, getEnvVariable, type HostEnvironment } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
-import { setCommandLines } from '../domain/command-line.ts';
+import { setCommandFormatters } from '../domain/command-line.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
-import { ownProgram } from '../domain/preflight/planned-commands.ts';
+import { talosTuiProgramName } from '../domain/preflight/planned-commands.ts';
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { buildTalosctlArguments, type TalosctlIdentity } from '../talosctl/commands.ts';
 
@@ -24,7 +24,7 @@ let ownFlags: readonly Flag[] = [];
 function talosTui(words: ShellWords): string {
   const isBare = words.at(-1) === '--folder';
   const named = withFlags(isBare ? words.slice(0, -1) : words, ownFlags);
-  return quoteForShell([ownProgram, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
+  return quoteForShell([talosTuiProgramName, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
 }
 
 const kubectlIn = (context: string, words: ShellWords): string =>
@@ -68,7 +68,7 @@ export function getPlannedCommandWords(
   identity: TalosctlIdentity,
 ): readonly string[] {
   const { context } = identity;
-  if (program === ownProgram) {
+  if (program === talosTuiProgramName) {
     const named = withFlags(command, [
       ['--talosconfig', talosconfigHere(identity)],
       ['--context', context],
@@ -82,7 +82,7 @@ export function getPlannedCommandWords(
 /** Returns a shell command line that still works after this program has exited. */
 export function shownCommand(command: PlannedCommand, identity: TalosctlIdentity): string {
   const words = getPlannedCommandWords(command, identity);
-  return command.program === ownProgram ? quoteForShell(words) : talosctlFromHere(words, identity);
+  return command.program === talosTuiProgramName ? quoteForShell(words) : talosctlFromHere(words, identity);
 }
 
 /** Returns the file that talosctl uses when no flag is given. */
@@ -111,7 +111,7 @@ const ownFiles = ({ flags, settings }: NamedCluster): readonly Flag[] => [
 export function nameInCommands(cluster: NamedCluster | null): void {
   if (!cluster?.settings.talosconfig) {
     ownFlags = cluster ? [['--talosconfig', cluster.flags.talosconfig], ...ownFiles(cluster)] : [];
-    setCommandLines({
+    setCommandFormatters({
       talosTui,
       talosctl: (words) => quoteForShell(['talosctl', ...words]),
       // Without a context, a command copied from a practice cluster would change a real one.
@@ -139,7 +139,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
   // An address behind a jump host may belong to a different machine on the local network.
   const addresses = identity.jump ? [] : [...listed, ...nodes];
   let ofKubectl: string | undefined;
-  setCommandLines({
+  setCommandFormatters({
     talosTui,
     kubectl(words) {
       ofKubectl ??= chooseKubectlContext(contextName, addresses, places);

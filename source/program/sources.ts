@@ -1,7 +1,7 @@
-import { userKey } from '../domain/own-keys.ts';
-import { actions } from '../domain/run/kinds.ts';
-import { taskAt } from '../domain/run/turn.ts';
-import type { Condition } from '../domain/run/types.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
+import { infoByAction } from '../domain/run/kinds.ts';
+import { getTaskAt } from '../domain/run/turn.ts';
+import type { NodeCondition } from '../domain/run/types.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
@@ -30,7 +30,7 @@ import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
 
 /** In these conditions, a node's configuration differs from what it was before. */
-const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];
+const changed: readonly NodeCondition[] = ['configured', 'staged', 'on trial', 'reverted'];
 
 /** Returns a string that changes whenever a run changes a node's configuration. */
 function getConfigChangesKey(view: RunView): string {
@@ -140,7 +140,7 @@ function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | 
   const { plan, at } = view.run.state;
   const node = plan.nodes[at];
   return node?.address === address
-    ? `the ${actions[taskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${userKey('upgrade', 'u')} to see it`
+    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${actionKeyLabel('upgrade', 'u')} to see it`
     : null;
 }
 

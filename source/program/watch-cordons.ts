@@ -1,5 +1,5 @@
-import { lastValue } from '../domain/loaded.ts';
-import { uncordonedReport } from '../domain/run/cordons.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { uncordonInReport } from '../domain/run/cordons.ts';
 import { updateSurvey } from '../state/preflight/survey-store.ts';
 import { noteOwnCordons, ownCordons } from '../state/run/own-cordons.ts';
 import type { RunDriver } from '../state/run/runner.ts';
@@ -14,7 +14,7 @@ export function watchCordons(
   runner: Pick<RunDriver, 'getState' | 'subscribe'>,
   stateFolder: string,
 ): () => void {
-  const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
+  const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
   const set = (addresses: readonly string[]): void =>
     updateSurvey(surveyStore, (survey) =>
       survey.ownCordons.join() === addresses.join() ? survey : { ...survey, ownCordons: addresses },
@@ -54,7 +54,7 @@ export function watchCordons(
         ...survey.cluster,
         kubernetes: lifted
           .flatMap((address) => byId[address] ?? [])
-          .reduce(uncordonedReport, survey.cluster.kubernetes),
+          .reduce(uncordonInReport, survey.cluster.kubernetes),
       },
     }));
   }

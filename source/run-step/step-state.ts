@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { StepEnd } from '../domain/run/types.ts';
+import type { TalosctlExit } from '../domain/run/types.ts';
 import { moveFile, tryReadJsonFile } from './durable.ts';
 import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
@@ -64,7 +64,7 @@ export type StepState =
   /** `child` is null if its PID has not been recorded yet, or never will be. */
   | { readonly kind: 'running'; readonly child: ProcessIdentity | null }
   /** An `unknown` end means that talosctl is not running and left no record. Only the cluster shows the result. */
-  | { readonly kind: 'ended'; readonly end: StepEnd }
+  | { readonly kind: 'ended'; readonly end: TalosctlExit }
   /** The step has definitely never run, and never will. */
   | { readonly kind: 'not started'; readonly reason: string };
 

@@ -1,10 +1,10 @@
 import pLimit from 'p-limit';
 import { findEtcdMemberId } from '../domain/etcd.ts';
-import type { Lists } from '../domain/kubernetes-nodes.ts';
-import { lastValue } from '../domain/loaded.ts';
+import type { MembershipLists } from '../domain/kubernetes-nodes.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
-import { addressBook, type OtherAddresses } from '../domain/other-addresses.ts';
+import { type AlternateAddresses, createAddressLookup } from '../domain/other-addresses.ts';
 import type { Channel } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectNodes } from './selectors.ts';
@@ -44,10 +44,10 @@ const listsMs = 30_000;
 /** This is the interval between searches for a node that something is waiting for. */
 const seekMs = 30_000;
 
-export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): Lists => ({
-  members: lastValue(members),
-  etcdMembers: lastValue(etcdMembers),
-  kubernetes: lastValue(kubernetesNodes),
+export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): MembershipLists => ({
+  members: getLastValue(members),
+  etcdMembers: getLastValue(etcdMembers),
+  kubernetes: getLastValue(kubernetesNodes),
 });
 
 /** Searches back off: they run after the first, second, fourth, eighth failure, and so on. */
@@ -55,7 +55,7 @@ const isTurn = (failures: number): boolean => (failures & (failures - 1)) === 0;
 
 /** An address that the user entered is kept until the machine reports its identity. */
 function mayMove(node: NodeRecord): boolean {
-  return !node.sources.includes('configuration') || lastValue(node.facts.identity) !== null;
+  return !node.sources.includes('configuration') || getLastValue(node.facts.identity) !== null;
 }
 
 const isNamedByUser = ({ sources }: NodeRecord): boolean =>
@@ -64,7 +64,7 @@ const isNamedByUser = ({ sources }: NodeRecord): boolean =>
 /** Returns the addresses to try for a machine that responds at an address which may not be its own. */
 function betterAddresses(
   node: NodeRecord,
-  { addresses, own, isDoubtful, isVirtual }: OtherAddresses,
+  { addresses, own, isDoubtful, isVirtual }: AlternateAddresses,
 ): readonly string[] {
   // An address that the user entered may be the only reachable one, so it is replaced only if it is a virtual IP.
   if (isNamedByUser(node) ? !isVirtual : !isDoubtful) return [];
@@ -95,9 +95,9 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
-  function readBook(): ReturnType<typeof addressBook> {
+  function readBook(): ReturnType<typeof createAddressLookup> {
     const state = store.getState();
-    return addressBook(selectNodes(state.nodes), selectMemberLists(state));
+    return createAddressLookup(selectNodes(state.nodes), selectMemberLists(state));
   }
 
   async function isThere(node: NodeRecord, address: string): Promise<boolean> {
@@ -135,7 +135,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
   async function searchLost(address: string): Promise<void> {
     const node = nodeAt(address);
     if (!node || store.getState().trouble !== null) return;
-    const hasMoved = lastValue(node.facts.identity) !== null && node.contact.failures > 1;
+    const hasMoved = getLastValue(node.facts.identity) !== null && node.contact.failures > 1;
     if (hasMoved && performance.now() - listsAt > listsMs) {
       listsAt = performance.now();
       await readLists();

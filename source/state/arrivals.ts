@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
-import { lastValue } from '../domain/loaded.ts';
-import { type FactName, getHostname, type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { type FactName, getHostname, getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { ListReader } from './lists.ts';
 import type { FactReader, Opening } from './opening.ts';
 import { pause } from './pause.ts';
@@ -106,7 +106,7 @@ function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'f
   facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   facts.note('identity', new Map(workers));
   // The list includes a member's domain if it has one, and only the node knows where its hostname ends.
-  const members = (lastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
+  const members = (getLastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
   const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
   const named = workers.flatMap(([address, nodeId]) => {
     const name = names.get(nodeId);
@@ -153,7 +153,7 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
 
   async function readFirst(addresses: readonly string[]): Promise<void> {
     const opened = await opening.take();
-    const roles = read('machineType', without(addresses, roleOfNode));
+    const roles = read('machineType', without(addresses, getNodeRole));
     const shown = shownFirst.map((fact) =>
       read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
     );

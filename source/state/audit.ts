@@ -1,8 +1,14 @@
 import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { type AuditLine, changesIn, machineFinder, type PastChange, type WhichCluster } from '../domain/history.ts';
-import { lastValue } from '../domain/loaded.ts';
+import {
+  type AuditLine,
+  type ClusterSelector,
+  createMachineFinder,
+  listPastChanges,
+  type PastChange,
+} from '../domain/history.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
 import { AppError } from '../text/errors.ts';
@@ -84,9 +90,9 @@ const lineSchema = z.object({
 const readBytes = 512_000;
 
 /** Returns this program's changes to the cluster, oldest first, or nothing if the log cannot be read. */
-export function readChanges(stateFolder: string, cluster: WhichCluster): readonly PastChange[] {
+export function readChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
   const lines = readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n');
-  return changesIn(
+  return listPastChanges(
     lines.flatMap((line) => lineSchema.safeParse(parsed(line)).data ?? []),
     cluster,
   );
@@ -123,7 +129,7 @@ function removedMember(
   { etcdMembers }: Pick<ClusterState, 'etcdMembers'>,
 ): Pick<AuditEntry, 'member' | 'hosts'> {
   const id = what.includes('remove-member') ? what.at(-1) : undefined;
-  const member = lastValue(etcdMembers)?.find((one) => one.id === id);
+  const member = getLastValue(etcdMembers)?.find((one) => one.id === id);
   return member ? { member: member.hostname || (member.hosts[0] ?? member.id), hosts: member.hosts } : {};
 }
 
@@ -132,7 +138,7 @@ export function withIds({ note }: Audit, clusterKey: string | null, stateNow: ()
   return {
     note(entry) {
       const state = stateNow();
-      const node = entry.node === null ? undefined : machineFinder(selectNodes(state.nodes))(entry.node);
+      const node = entry.node === null ? undefined : createMachineFinder(selectNodes(state.nodes))(entry.node);
       const ids = { clusterKey: clusterKey ?? undefined, machine: (node && getNodeIdentity(node)) ?? undefined };
       note({ ...entry, ...ids, ...removedMember(entry.what, state) });
     },

@@ -1,11 +1,11 @@
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
-import type { Nodes } from '../domain/inventory.ts';
-import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
-import { type Loaded, loading } from '../domain/loaded.ts';
-import type { Meters } from '../domain/meters/meters.ts';
-import { type NodeRecord, type NodeSource, newNode, type Remembered } from '../domain/node.ts';
+import type { NodeInventory } from '../domain/inventory.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import { type Loaded, loadingState } from '../domain/loaded.ts';
+import type { ClusterMeters } from '../domain/meters/meters.ts';
+import { type CachedNodeInfo, createNodeRecord, type NodeRecord, type NodeSource } from '../domain/node.ts';
 import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
@@ -34,9 +34,9 @@ export interface ClusterState {
   /** `endpoints` are the configured ones. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
-  readonly nodes: Nodes;
+  readonly nodes: NodeInventory;
   readonly clusterName: Loaded<string>;
-  readonly members: Loaded<readonly Member[]>;
+  readonly members: Loaded<readonly DiscoveryMember[]>;
   readonly etcdMembers: Loaded<readonly EtcdMember[]>;
   /** The Node objects are read rarely, and only with os:admin. */
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
@@ -45,7 +45,7 @@ export interface ClusterState {
   /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
   readonly podReports?: Loaded<readonly PodReport[]>;
   /** The data for graphs and gauges, which only the live view has. */
-  readonly meters?: Meters;
+  readonly meters?: ClusterMeters;
   /** The known releases. Commands that show no release notice leave this undefined. */
   readonly releases?: ReleaseTable;
   /** The entries of `doctor.muted`, plus the IDs of individually muted findings. */
@@ -92,14 +92,14 @@ export interface Start {
   /** The time is in ms since the epoch. */
   readonly now: number;
   /** The data saved about each node in the previous session, by address. */
-  readonly remembered?: Readonly<Record<string, Remembered>>;
+  readonly remembered?: Readonly<Record<string, CachedNodeInfo>>;
 }
 
 export function initialCluster(start: Start): ClusterState {
   const { context, readOnly, production = false, endpoints, nodes, source, roles, certificateNotAfter, now } = start;
   const nodeAt = (address: string): NodeRecord => {
     const remembered = start.remembered?.[address];
-    return { ...newNode(address, [source]), ...(remembered && { remembered }) };
+    return { ...createNodeRecord(address, [source]), ...(remembered && { remembered }) };
   };
   return {
     context,
@@ -109,10 +109,10 @@ export function initialCluster(start: Start): ClusterState {
     endpoints,
     endpoint: null,
     nodes: { ids: nodes, byId: Object.fromEntries(nodes.map((node) => [node, nodeAt(node)])) },
-    clusterName: loading,
-    members: loading,
-    etcdMembers: loading,
-    kubernetesNodes: loading,
+    clusterName: loadingState,
+    members: loadingState,
+    etcdMembers: loadingState,
+    kubernetesNodes: loadingState,
     answeredAt: {},
     moved: {},
     trouble: null,

@@ -1,6 +1,12 @@
-import { failureBehind } from '../domain/endpoint-trouble.ts';
-import { lastValue } from '../domain/loaded.ts';
-import { type Contact, factNames, hasBooted, type NodeRecord, triesUntilUnhealthy } from '../domain/node.ts';
+import { attributeNodeFailure } from '../domain/endpoint-trouble.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import {
+  type ContactStatus,
+  factNames,
+  failureThreshold,
+  hasBootMarkerChanged,
+  type NodeRecord,
+} from '../domain/node.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import type { Arrivals } from './arrivals.ts';
 import type { ClusterState } from './cluster.ts';
@@ -55,14 +61,14 @@ export function isSilence(error: NodeFailure): boolean {
   return !error.answered && error.kind !== 'parse';
 }
 
-function contactAfter(state: ClusterState, node: NodeRecord, error: NodeFailure): Contact {
-  return afterFailure(node.contact, failureBehind(state, node, error), Date.now());
+function contactAfter(state: ClusterState, node: NodeRecord, error: NodeFailure): ContactStatus {
+  return afterFailure(node.contact, attributeNodeFailure(state, node, error), Date.now());
 }
 
 /** If no endpoint responds, the node itself may be fine, and the returned error says so. */
 function explained(state: ClusterState, node: NodeRecord, { errors }: ProbeResult): ReadonlyMap<string, NodeFailure> {
   const error = errors.get(node.address);
-  return new Map(error && [[node.address, { ...error, ...failureBehind(state, node, error) }]]);
+  return new Map(error && [[node.address, { ...error, ...attributeNodeFailure(state, node, error) }]]);
 }
 
 /** Returns true for a node that is new, back online or rebooted. `before` is its earlier state. */
@@ -71,7 +77,7 @@ function isNews(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
   // The node was left out of the reads that ran while it was slow.
   const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
-  return isBack || isUnread || hasBooted(before, now);
+  return isBack || isUnread || hasBootMarkerChanged(before, now);
 }
 
 export function createContactKeeper(options: ContactKeeperOptions): ContactKeeper {
@@ -83,13 +89,13 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
   const isCutOff = (): boolean => store.getState().trouble !== null;
   const retries = createRetries({ ask: (address) => nodeAt(address) && void ask(address), isCutOff, random });
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
-  const setContact = (address: string, contact: Contact): void =>
+  const setContact = (address: string, contact: ContactStatus): void =>
     update(store, (state) => applyContacts(state, new Map([[address, contact]])));
 
   function fail(node: NodeRecord, error: NodeFailure): void {
     const contact = contactAfter(store.getState(), node, error);
     setContact(node.address, contact);
-    const stage = lastValue(node.facts.machineStatus)?.stage ?? 'running';
+    const stage = getLastValue(node.facts.machineStatus)?.stage ?? 'running';
     retries.later(node.address, contact.failures, stage !== 'running');
     if (isCutOff()) failParked(error);
     else onLost(node.address, contact.failures);
@@ -99,7 +105,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
   function failParked(error: NodeFailure): void {
     const failed = retries.parked().flatMap((address) => {
       const node = nodeAt(address);
-      if (!node || node.contact.failures >= triesUntilUnhealthy) return [];
+      if (!node || node.contact.failures >= failureThreshold) return [];
       return [[address, contactAfter(store.getState(), node, error)] as const];
     });
     update(store, (state) => applyContacts(state, new Map(failed)));

@@ -1,5 +1,5 @@
-import { lastValue } from '../domain/loaded.ts';
-import { isForeignEndpoint } from '../domain/own-endpoint.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
 import type { Channel } from './channel.ts';
 import type { Endpoints } from './endpoints.ts';
 import { selectNodes } from './selectors.ts';
@@ -18,9 +18,9 @@ export function createEndpointChoice(options: EndpointChoiceOptions): { improve(
   return {
     async improve() {
       const { nodes, members } = store.getState();
-      const listed = lastValue(members);
+      const listed = getLastValue(members);
       if (!listed) return;
-      const better = endpoints.better((one) => !isForeignEndpoint(one, selectNodes(nodes), listed));
+      const better = endpoints.better((one) => !isNonNodeEndpoint(one, selectNodes(nodes), listed));
       const node = nodes.ids.find((id) => nodes.byId[id]?.contact.state === 'answering');
       if (better === null || node === undefined) return;
       // Distrusting it first means that only one caller tries it, and that none retries soon after a failure.

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
-import { getEtcdService, isEtcdOff } from '../domain/bootstrap.ts';
-import { type FactName, type FactValues, hasBooted, type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { getEtcdService, isEtcdNotRunning } from '../domain/bootstrap.ts';
+import { type FactName, type FactValues, getNodeRole, hasBootMarkerChanged, type NodeRecord } from '../domain/node.ts';
 import { getFactFanOutMode } from '../talosctl/client.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import { inGroups, maxNodesPerCall, planBatches } from './batches.ts';
@@ -45,12 +45,12 @@ export interface FactReaderOptions {
 /** etcd runs only on control planes, so nodes with an unknown role are skipped. */
 function isInScope(node: NodeRecord, fact: FactName): boolean {
   if (node.contact.state !== 'answering') return false;
-  return fact !== 'etcdStatus' || roleOfNode(node) === 'controlplane';
+  return fact !== 'etcdStatus' || getNodeRole(node) === 'controlplane';
 }
 
 /** `etcd status` waits forever for a frozen or stopped member, and meanwhile prints nothing about the others. */
 const hangsAtEtcd = (node: NodeRecord, fact: FactName): boolean =>
-  fact === 'etcdStatus' && (isEtcdOff(node) || getEtcdService(node)?.health === 'Fail');
+  fact === 'etcdStatus' && (isEtcdNotRunning(node) || getEtcdService(node)?.health === 'Fail');
 
 /** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
 const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
@@ -92,7 +92,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
       if (isLost(error) && !isSuspect) contacts.lost(address, error);
     }
     const now = store.getState().nodes.byId;
-    for (const address of values.keys()) if (hasBooted(before[address], now[address])) onBoot(address);
+    for (const address of values.keys()) if (hasBootMarkerChanged(before[address], now[address])) onBoot(address);
   }
 
   /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */

@@ -1,6 +1,6 @@
 import { explainEndpointFailure } from '../domain/endpoint-trouble.ts';
 import type { Failure } from '../domain/failure.ts';
-import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { type AddressFinder, createAddressFinder } from './address-finder.ts';
 import { createArrivals, createArrivedReader } from './arrivals.ts';
@@ -187,7 +187,7 @@ function assemble(options: FeedOptions): Parts {
   };
 }
 
-function noteMembers({ store, fixedNodes }: FeedOptions, value: readonly Member[], askNew: () => void): void {
+function noteMembers({ store, fixedNodes }: FeedOptions, value: readonly DiscoveryMember[], askNew: () => void): void {
   const { ids } = store.getState().nodes;
   update(store, (state) => applyList(state, 'members', { value }, Date.now(), fixedNodes));
   const { byId } = store.getState().nodes;

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { toCanonicalHost } from '../domain/address.ts';
-import { lastValue } from '../domain/loaded.ts';
-import { explainMachineMismatch, getNodeIdentity, type Machine } from '../domain/machine.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { explainMachineMismatch, getNodeIdentity, type TargetMachine } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
-import { addressBook, keptAddresses } from '../domain/other-addresses.ts';
-import { endpointsInstead } from '../domain/own-endpoint.ts';
+import { createAddressLookup, findStableAddresses } from '../domain/other-addresses.ts';
+import { findFallbackEndpoints } from '../domain/own-endpoint.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
@@ -33,7 +33,7 @@ const tryMs = 3000;
 export async function findMachine(
   { cluster, feed, client }: FindMachineOptions,
   { endpoint, node }: Target,
-  meant: Machine,
+  meant: TargetMachine,
   signal: AbortSignal,
 ): Promise<{ readonly identity: string } | Problem> {
   const { values, errors } = await client.readFact('identity', [node], {
@@ -70,7 +70,7 @@ async function firstReaching(
 const kubeletAddresses = z.object({ addresses: z.array(z.string()) });
 
 /**
- * Returns the addresses that stay with this machine (see `keptAddresses`), or why they are unknown.
+ * Returns the addresses that stay with this machine (see `findStableAddresses`), or why they are unknown.
  * @param isShared - whether other machines also have this address.
  */
 async function readKept(
@@ -88,12 +88,12 @@ async function readKept(
   // A shared address rules out the list, because some virtual IPs have a subnet, like a machine's own address.
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
-  const platform = (version && lastValue(version)?.platform) ?? null;
-  const kept = keptAddresses(toCanonicalHost(node), listed, [], platform);
+  const platform = (version && getLastValue(version)?.platform) ?? null;
+  const kept = findStableAddresses(toCanonicalHost(node), listed, [], platform);
   if (kept.length > 0) return kept;
   const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
   const ofKubelet = (nodeIps ?? []).flatMap(({ spec }) => kubeletAddresses.safeParse(spec).data?.addresses ?? []);
-  return keptAddresses(toCanonicalHost(node), listed, ofKubelet, platform);
+  return findStableAddresses(toCanonicalHost(node), listed, ofKubelet, platform);
 }
 
 type Aim = { readonly target: Target; readonly identity: string };
@@ -106,7 +106,7 @@ async function steadyTarget(
   options: FindMachineOptions,
   target: Target,
   isShared: boolean,
-  meant: Machine,
+  meant: TargetMachine,
   signal: AbortSignal,
 ): Promise<Aim | Problem> {
   const verified = await findMachine(options, target, meant, signal);
@@ -136,18 +136,18 @@ async function steadyTarget(
 export async function aimCommand<Command extends Target>(
   options: FindMachineOptions,
   command: Command,
-  meant: Machine,
+  meant: TargetMachine,
   signal: AbortSignal,
 ): Promise<{ readonly command: Command; readonly identity: string } | Problem> {
   const state = options.cluster.getState();
   const [nodes, lists] = [selectNodes(state.nodes), selectMemberLists(state)];
-  const getAddresses = addressBook(nodes, lists);
+  const getAddresses = createAddressLookup(nodes, lists);
   const isMeant = (row: NodeRecord): boolean =>
     meant.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === meant.identity;
   const row = nodes.find((one) => toCanonicalHost(one.address) === toCanonicalHost(command.node) && isMeant(one));
   const own = row ? getAddresses(row).own : command.node;
   const node = own ?? command.node;
-  const others = endpointsInstead(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });
+  const others = findFallbackEndpoints(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });
   const endpoint = (await firstReaching(options, others, node, signal)) ?? command.endpoint;
   const aim = await steadyTarget(options, { endpoint, node }, own === null, meant, signal);
   if (!('problem' in aim)) return { command: { ...command, ...aim.target }, identity: aim.identity };

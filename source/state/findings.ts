@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toCanonicalHost } from '../domain/address.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes.ts';
-import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
+import { type DiagnosedCluster, listProblems } from '../domain/doctor/diagnose.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { DiagnosedNode } from '../domain/doctor/patient.ts';
-import { healthWith } from '../domain/finding-kinds.ts';
-import { unavailableDamages } from '../domain/health/data.ts';
-import { type HealthVerdict, worst } from '../domain/health.ts';
-import { lastValue, loading } from '../domain/loaded.ts';
+import { getImpliedHealth } from '../domain/finding-kinds.ts';
+import { listUnavailableData } from '../domain/health/data.ts';
+import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
+import { getLastValue, loadingState } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
-import type { Damage } from '../domain/storage/types.ts';
+import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { ClusterState } from './cluster.ts';
 import {
@@ -24,19 +24,19 @@ import {
 } from './selectors.ts';
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
-export function liveCluster(cluster: ClusterState): ExaminedCluster {
+export function liveCluster(cluster: ClusterState): DiagnosedCluster {
   const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
   const etcd = selectEtcd(cluster);
   // If two Node objects have the same address, the first one wins.
   const objects = new Map(
-    (lastValue(cluster.kubernetesNodes) ?? [])
+    (getLastValue(cluster.kubernetesNodes) ?? [])
       .toReversed()
       .flatMap((one) => one.addresses.map((address) => [toCanonicalHost(address), one] as const)),
   );
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
-    return { node, now: cluster.clock, getDetail: () => loading, member, etcd, ...(object && { object }) };
+    return { node, now: cluster.clock, getDetail: () => loadingState, member, etcd, ...(object && { object }) };
   });
   return {
     now: cluster.clock,
@@ -44,10 +44,10 @@ export function liveCluster(cluster: ClusterState): ExaminedCluster {
     certificateNotAfter: cluster.certificateNotAfter,
     diagnosedNodes,
     etcd,
-    etcdMembers: lastValue(cluster.etcdMembers) ?? [],
+    etcdMembers: getLastValue(cluster.etcdMembers) ?? [],
     machines: cluster.kubernetesNodes,
-    warnings: loading,
-    storage: cluster.storage ?? loading,
+    warnings: loadingState,
+    storage: cluster.storage ?? loadingState,
     changes: [],
     wayBack: null,
   };
@@ -86,13 +86,15 @@ export function beyondLiveView(state: ClusterState, problems: readonly DoctorFin
 
 /** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */
 export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
-  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter((one) => healthWith(one) !== 'healthy'),
+  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter(
+    (one) => getImpliedHealth(one) !== 'healthy',
+  ),
 );
 
 /** Returns the stored data that was unavailable at the last read, unless the user has muted that finding. */
-export const selectUnavailable = (state: ClusterState): readonly Damage[] =>
+export const selectUnavailable = (state: ClusterState): readonly DataDamage[] =>
   selectProblems(state).some(({ name }) => name === 'data-unavailable')
-    ? unavailableDamages(state.storage ?? loading)
+    ? listUnavailableData(state.storage ?? loadingState)
     : [];
 
 /**
@@ -127,7 +129,7 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
   if (others.length === 0) return machines;
   const ofData = selectUnavailable(state).map(() => 'unhealthy' as const);
   return {
-    health: worst([machines.health, ...ofData, ...selectOtherProblems(state).map(healthWith)]),
+    health: getWorstHealth([machines.health, ...ofData, ...selectOtherProblems(state).map(getImpliedHealth)]),
     reasons: [...machines.reasons, ...others],
   };
 });

@@ -1,5 +1,5 @@
-import { isEtcdOff } from '../domain/bootstrap.ts';
-import { type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { isEtcdNotRunning } from '../domain/bootstrap.ts';
+import { getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../talosctl/reading.ts';
 import type { Channel } from './channel.ts';
@@ -22,10 +22,10 @@ export interface ListReaderOptions {
 /** Only control planes have etcd's list. Any node has the other lists, but control planes are preferred. */
 function candidates(nodes: readonly NodeRecord[], name: ListName): readonly string[] {
   const good = nodes.filter((node) => node.contact.state === 'answering');
-  const controlPlanes = good.filter((node) => roleOfNode(node) === 'controlplane');
+  const controlPlanes = good.filter((node) => getNodeRole(node) === 'controlplane');
   const chosen = name === 'etcdMembers' || controlPlanes.length > 0 ? controlPlanes : good;
   // A request for etcd's list blocks on a machine where etcd is not running.
-  const running = name === 'etcdMembers' ? chosen.filter((node) => !isEtcdOff(node)) : chosen;
+  const running = name === 'etcdMembers' ? chosen.filter((node) => !isEtcdNotRunning(node)) : chosen;
   return (running.length > 0 ? running : chosen).map(({ address }) => address);
 }
 

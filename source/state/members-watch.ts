@@ -1,4 +1,4 @@
-import { type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { Channel } from './channel.ts';
 import { selectEtcd, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
@@ -35,7 +35,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   /** A control plane is used because it has the whole list. */
   const findControlPlane = (): string | undefined =>
     selectNodes(store.getState().nodes).find(
-      (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
+      (node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane',
     )?.address;
 
   function reportChange(): void {

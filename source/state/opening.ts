@@ -1,4 +1,4 @@
-import type { Member } from '../domain/kubernetes-nodes.ts';
+import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { Channel } from './channel.ts';
@@ -39,7 +39,7 @@ export interface OpeningOptions {
   readonly client: TalosClient;
   readonly channel: Channel;
   readonly note: FactReader['note'];
-  readonly noteMembers: (members: readonly Member[]) => void;
+  readonly noteMembers: (members: readonly DiscoveryMember[]) => void;
 }
 
 /**

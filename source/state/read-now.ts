@@ -1,8 +1,8 @@
-import { isEtcdOff } from '../domain/bootstrap.ts';
-import { freshStatus } from '../domain/etcd.ts';
+import { isEtcdNotRunning } from '../domain/bootstrap.ts';
+import { getFreshEtcdStatus } from '../domain/etcd.ts';
 import { groupControlPlanes } from '../domain/etcd-members.ts';
 import type { Failure } from '../domain/failure.ts';
-import { type FactName, isSilent, type NodeRecord, roleOfNode } from '../domain/node.ts';
+import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../domain/node.ts';
 import type { ContactKeeper } from './contact-keeper.ts';
 import type { ListReader } from './lists.ts';
 import type { FactReader } from './opening.ts';
@@ -40,7 +40,9 @@ const noLeader: Failure = { kind: 'unavailable', message: 'etcd has no leader', 
 
 /** `etcd status` and `etcd members` block until their timeout on a machine where etcd is not running. */
 const mayBlock = (node: NodeRecord): boolean =>
-  isAnswering(node) && roleOfNode(node) !== 'worker' && (isEtcdOff(node) || node.facts.services.status === 'loading');
+  isAnswering(node) &&
+  getNodeRole(node) !== 'worker' &&
+  (isEtcdNotRunning(node) || node.facts.services.status === 'loading');
 
 /** Settles with the work, or as soon as the signal is aborted. The work then continues in the background. */
 function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
@@ -66,8 +68,10 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     if (all().some(mayBlock)) await statuses;
     const { responding } = groupControlPlanes(all());
     // Without a leader, no member lists the others.
-    const isLeaderless = responding.every((node) => isEtcdOff(node) || freshStatus(node)?.leaderId === null);
-    if (isLeaderless && responding.some(isEtcdOff)) {
+    const isLeaderless = responding.every(
+      (node) => isEtcdNotRunning(node) || getFreshEtcdStatus(node)?.leaderId === null,
+    );
+    if (isLeaderless && responding.some(isEtcdNotRunning)) {
       update(store, (state) => applyList(state, 'etcdMembers', { problem: noLeader }, Date.now(), true));
     } else await lists.read('etcdMembers');
   }
@@ -83,7 +87,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     if (nodes.some(mayBlock)) await services;
     const off = addresses.filter((address) => {
       const node = nodeAt(address);
-      return node?.facts.services.status === 'ok' && isEtcdOff(node);
+      return node?.facts.services.status === 'ok' && isEtcdNotRunning(node);
     });
     const errors = new Map(off.map((address) => [address, notRunning]));
     if (off.length > 0) update(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
@@ -113,7 +117,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     const read = new Set<string>();
     for (let round = 0; !signal.aborted; round += 1) {
       const open = selectNodes(store.getState().nodes).filter(
-        (node) => !read.has(node.address) && (round === 0 || !isSilent(node)),
+        (node) => !read.has(node.address) && (round === 0 || !isUnresponsive(node)),
       );
       if (open.length === 0) return;
       const answering = open.filter(isAnswering);

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeRecord } from '../domain/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../domain/node-facts.ts';
-import { clusterBehind } from '../domain/releases/behind.ts';
+import { listClusterVersionLags } from '../domain/releases/behind.ts';
 import { buildReleaseNotice, type ReleaseNotice } from '../domain/releases/notices.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectKubernetesVersions, selectTalosVersions } from './selectors.ts';
 
 function buildNotices(
   { releases, clock, muted = [] }: ClusterState,
-  running: Parameters<typeof clusterBehind>[0],
+  running: Parameters<typeof listClusterVersionLags>[0],
 ): readonly ReleaseNotice[] {
-  return releases ? clusterBehind(running, releases, clock).map((one) => buildReleaseNotice(one, muted)) : [];
+  return releases ? listClusterVersionLags(running, releases, clock).map((one) => buildReleaseNotice(one, muted)) : [];
 }
 
 let last: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;

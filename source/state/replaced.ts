@@ -1,4 +1,4 @@
-import { getBootMarker, type NodeSource, newNode } from '../domain/node.ts';
+import { createNodeRecord, getBootMarker, type NodeSource } from '../domain/node.ts';
 import type { ClusterState, Start } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -8,7 +8,7 @@ type Replaced = Pick<Start, 'endpoints' | 'nodes' | 'source' | 'roles' | 'certif
 function withNodes(state: ClusterState, addresses: readonly string[], source: NodeSource): ClusterState['nodes'] {
   const added = addresses.filter((address) => state.nodes.byId[address] === undefined);
   if (added.length === 0) return state.nodes;
-  const records = added.map((address) => [address, newNode(address, [source])]);
+  const records = added.map((address) => [address, createNodeRecord(address, [source])]);
   return {
     ids: [...state.nodes.ids, ...added],
     byId: { ...state.nodes.byId, ...Object.fromEntries(records) },

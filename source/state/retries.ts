@@ -1,10 +1,10 @@
 import type { Failure } from '../domain/failure.ts';
-import type { Contact } from '../domain/node.ts';
+import type { ContactStatus } from '../domain/node.ts';
 
-export const answering: Contact = { state: 'answering', failures: 0, error: null, since: null };
+export const answering: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };
 
 /** Records a failed attempt. `since` remains the time at which the node stopped responding. */
-export function afterFailure(previous: Contact, { kind, message, hint }: Failure, at: number): Contact {
+export function afterFailure(previous: ContactStatus, { kind, message, hint }: Failure, at: number): ContactStatus {
   return {
     state: 'failing',
     failures: previous.failures + 1,
@@ -14,7 +14,7 @@ export function afterFailure(previous: Contact, { kind, message, hint }: Failure
 }
 
 /** Marks a node whose request is slow but has not failed yet. A node that is already failing keeps its error. */
-export function whileWaiting(previous: Contact, at: number): Contact {
+export function whileWaiting(previous: ContactStatus, at: number): ContactStatus {
   if (previous.state === 'failing' || previous.state === 'waiting') return previous;
   return {
     state: 'waiting',

@@ -1,4 +1,4 @@
-import { lastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import type { FactName, NodeRecord } from '../domain/node.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { Announcements } from './event-reactions.ts';
@@ -148,7 +148,7 @@ const lossMs = 300_000;
 
 function isOtherwise(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const states = (node: NodeRecord | undefined): string | null => {
-    const list = node && lastValue(node.facts.services);
+    const list = node && getLastValue(node.facts.services);
     return list ? list.map(({ id, state, health }) => `${id} ${state} ${health}`).join() : null;
   };
   const [old, current] = [states(before), states(now)];

@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
-import { lateness } from '../domain/age.ts';
-import { isApiDown } from '../domain/api-server.ts';
+import { formatStaleAge } from '../domain/age.ts';
+import { isKubernetesApiDown } from '../domain/api-server.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
-import { type MemberView, memberViews } from '../domain/etcd-members.ts';
+import { buildMemberViews, type EtcdMemberView } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
-import { getLoadError, type Loaded, lastValue, loading, withError } from '../domain/loaded.ts';
+import { getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { isForeignEndpoint } from '../domain/own-endpoint.ts';
-import type { Remains, Removal } from '../domain/recovery/replacement.ts';
+import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
+import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
@@ -69,7 +69,7 @@ const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>
     assessCluster(
       selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectVerdict(node) })),
       etcd,
-      isApiDown(selectNodes(nodes), etcd),
+      isKubernetesApiDown(selectNodes(nodes), etcd),
     ),
   ),
 );
@@ -79,7 +79,7 @@ const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers
 /** Storage is read only after the Node objects are listed, so it inherits their error, unless access was denied. */
 export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
   const error = getLoadError(kubernetesNodes);
-  return storage ?? (error && error.kind !== 'permission' ? withError(loading, error, 0) : loading);
+  return storage ?? (error && error.kind !== 'permission' ? withError(loadingState, error, 0) : loadingState);
 }
 
 /** Assesses the machines, etcd and the API servers. findings.ts adds the other problems. */
@@ -95,11 +95,11 @@ function distinctVersions(versions: readonly (string | null)[]): readonly string
 
 /** Returns the cluster's Talos versions, oldest first. There are several while an upgrade is under way. */
 export const selectTalosVersions = memoize((nodes: ClusterState['nodes']) =>
-  distinctVersions(selectNodes(nodes).map((node) => lastValue(node.facts.version)?.talosVersion ?? null)),
+  distinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.version)?.talosVersion ?? null)),
 );
 
 export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =>
-  distinctVersions(selectNodes(nodes).map((node) => lastValue(node.facts.kubernetesVersion))),
+  distinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.kubernetesVersion))),
 );
 
 /** Returns the age of each stale node's data as text, such as "5 min", by address. */
@@ -107,7 +107,7 @@ export const selectLate: (state: ClusterState) => Readonly<Record<string, string
   ({ answeredAt, clock }) =>
     Object.fromEntries(
       Object.entries(answeredAt).flatMap(([address, at]) => {
-        const late = lateness(at, clock);
+        const late = formatStaleAge(at, clock);
         return late === null ? [] : [[address, late]];
       }),
     ),
@@ -116,7 +116,7 @@ export const selectLate: (state: ClusterState) => Readonly<Record<string, string
 /** Returns the age of the cluster's newest response if it is stale, or null if it is fresh or there is none. */
 export function selectLateness({ answeredAt, clock }: ClusterState): string | null {
   const newest = Object.values(answeredAt).reduce((latest, at) => Math.max(latest, at), 0);
-  return newest === 0 ? null : lateness(newest, clock);
+  return newest === 0 ? null : formatStaleAge(newest, clock);
 }
 
 /** Returns the reason the node list may be incomplete, or null if nothing suggests that. */
@@ -130,16 +130,20 @@ export const selectUncertainReason = (state: ClusterState): string | null =>
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
 export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {
-  const listed = lastValue(members) ?? [];
+  const listed = getLastValue(members) ?? [];
   if (endpoint === null || listed.length === 0) return false;
-  return isForeignEndpoint(endpoint, selectNodes(nodes), listed);
+  return isNonNodeEndpoint(endpoint, selectNodes(nodes), listed);
 });
 
 /**
  * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is its original record, which is used if it is no
  * longer listed, and `plan` plans a removal.
  */
-export function remainsIn(state: ClusterState, knownNode: NodeRecord, plan: (request: Removal) => ActionPlan): Remains {
+export function remainsIn(
+  state: ClusterState,
+  knownNode: NodeRecord,
+  plan: (request: RemovalRequest) => ActionPlan,
+): ReplacementObservation {
   const { nodes, etcdMembers, kubernetesNodes } = state;
   return {
     node: nodes.byId[knownNode.address] ?? knownNode,
@@ -152,6 +156,6 @@ export function remainsIn(state: ClusterState, knownNode: NodeRecord, plan: (req
 }
 
 /** Returns the etcd members, as well as the control planes that have no member. */
-export const selectMembers: (state: ClusterState) => readonly MemberView[] = memoize((state) =>
-  memberViews(selectNodes(state.nodes), state.etcdMembers, selectEtcd(state)),
+export const selectMembers: (state: ClusterState) => readonly EtcdMemberView[] = memoize((state) =>
+  buildMemberViews(selectNodes(state.nodes), state.etcdMembers, selectEtcd(state)),
 );

@@ -1,13 +1,13 @@
-import { lastValue } from '../domain/loaded.ts';
-import { factNames, type NodeRecord, roleOfNode, triesUntilUnhealthy } from '../domain/node.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { ClusterState } from './cluster.ts';
 import { whenIs, within } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
 function isNodeSettled(node: NodeRecord): boolean {
-  if (node.contact.failures >= triesUntilUnhealthy) return true;
+  if (node.contact.failures >= failureThreshold) return true;
   if (node.contact.state !== 'answering') return false;
-  const isControlPlane = roleOfNode(node) === 'controlplane';
+  const isControlPlane = getNodeRole(node) === 'controlplane';
   return factNames.every((fact) => {
     if (fact === 'etcdStatus' && !isControlPlane) return node.facts.machineType.status !== 'loading';
     return node.facts[fact].status !== 'loading';
@@ -21,7 +21,7 @@ export function isSettled(state: ClusterState): boolean {
   const anyAnswers = nodes.some((node) => node.contact.state === 'answering');
   if (!anyAnswers) return true;
   const hasControlPlane = nodes.some(
-    (node) => node.contact.state === 'answering' && lastValue(node.facts.machineType) === 'controlplane',
+    (node) => node.contact.state === 'answering' && getLastValue(node.facts.machineType) === 'controlplane',
   );
   return (
     state.members.status !== 'loading' &&

@@ -1,4 +1,4 @@
-import { type NodeRecord, triesUntilUnhealthy } from '../domain/node.ts';
+import { failureThreshold, type NodeRecord } from '../domain/node.ts';
 import { selectNodes } from './selectors.ts';
 import { type ClusterStore, update } from './store.ts';
 import { applyContacts } from './updates.ts';
@@ -28,11 +28,11 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
     const usual = firstResponseMs === null ? allSilentMs : Math.max(silentMs, slower * firstResponseMs);
     const limit = usual + starvedMs();
     const isOver = ({ contact: { state, since, failures } }: NodeRecord): boolean =>
-      state !== 'answering' && failures < triesUntilUnhealthy && since !== null && Date.now() - since >= limit;
+      state !== 'answering' && failures < failureThreshold && since !== null && Date.now() - since >= limit;
     const silent = nodes.filter(isOver).map(({ address, contact }) => {
       const message = 'no response: the machine may be off';
       const error = contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
-      return [address, { ...contact, state: 'failing', failures: triesUntilUnhealthy, error }] as const;
+      return [address, { ...contact, state: 'failing', failures: failureThreshold, error }] as const;
     });
     if (silent.length > 0) update(store, (state) => applyContacts(state, new Map(silent)));
   }

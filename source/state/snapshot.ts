@@ -1,12 +1,19 @@
-import { cpuSinceBoot } from '../domain/cpu.ts';
+import { getCpuPercentSinceBoot } from '../domain/cpu.ts';
 import { findEtcdMemberId } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import { countServices, type Health } from '../domain/health.ts';
-import { getLoadError, lastValue } from '../domain/loaded.ts';
-import { type EtcdAlarm, factNames, type NodeRecord, type NodeSource, type Role, roleOfNode } from '../domain/node.ts';
+import { getLastValue, getLoadError } from '../domain/loaded.ts';
+import {
+  type EtcdAlarm,
+  factNames,
+  getNodeRole,
+  type NodeRecord,
+  type NodeRole,
+  type NodeSource,
+} from '../domain/node.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
-import { storageProblem } from '../domain/storage/obstacles.ts';
-import type { Damage } from '../domain/storage/types.ts';
+import { getStorageReadProblem } from '../domain/storage/obstacles.ts';
+import type { DataDamage } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectClusterVerdict } from './findings.ts';
 import { selectReleaseNotices } from './release-notices.ts';
@@ -32,7 +39,7 @@ interface StorageSnapshot {
   readonly title: string;
   /** This is the reason the system cannot be read, in which case `damages` is null. */
   readonly problem: string | null;
-  readonly damages: readonly Pick<Damage, 'key' | 'subject' | 'gravity' | 'message' | 'remedy'>[] | null;
+  readonly damages: readonly Pick<DataDamage, 'key' | 'subject' | 'gravity' | 'message' | 'remedy'>[] | null;
 }
 
 export interface ClusterSnapshot {
@@ -64,7 +71,7 @@ export interface ClusterSnapshot {
 export interface NodeSnapshot {
   readonly address: string;
   readonly hostname: string | null;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   readonly health: Health;
   readonly reasons: readonly string[];
   readonly stage: string | null;
@@ -108,10 +115,10 @@ export interface NodeSnapshot {
 
 function etcdOfNode(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd'] {
   const etcd = selectEtcd(state);
-  const memberId = findEtcdMemberId(node, lastValue(state.etcdMembers));
-  const status = lastValue(node.facts.etcdStatus);
+  const memberId = findEtcdMemberId(node, getLastValue(state.etcdMembers));
+  const status = getLastValue(node.facts.etcdStatus);
   // A worker has no etcd, whereas a control plane without member data gets an entry with unknown values.
-  if (!memberId && roleOfNode(node) !== 'controlplane') return null;
+  if (!memberId && getNodeRole(node) !== 'controlplane') return null;
   if (!memberId && node.facts.etcdMemberId.status === 'ok') return null;
   const member = etcd.members?.find((candidate) => candidate.id === memberId);
   return {
@@ -127,7 +134,7 @@ function listMemberAlarms(memberId: string, alarms: readonly EtcdAlarm[] | null)
 }
 
 function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
-  const list = lastValue(node.facts.services);
+  const list = getLastValue(node.facts.services);
   if (!list) return { up: null, total: null, list: null };
   return {
     ...countServices(list),
@@ -137,22 +144,22 @@ function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
 
 function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeSnapshot {
   const { facts } = node;
-  const status = lastValue(facts.machineStatus);
-  const version = lastValue(facts.version);
-  const extensions = lastValue(facts.extensions);
-  const kubernetes = lastValue(facts.kubernetes);
-  const memory = lastValue(facts.memory);
-  const cpu = lastValue(facts.cpu);
+  const status = getLastValue(facts.machineStatus);
+  const version = getLastValue(facts.version);
+  const extensions = getLastValue(facts.extensions);
+  const kubernetes = getLastValue(facts.kubernetes);
+  const memory = getLastValue(facts.memory);
+  const cpu = getLastValue(facts.cpu);
   const answeredAt = state.answeredAt[node.address];
   return {
     address: node.address,
-    hostname: lastValue(facts.hostname) ?? node.announced.hostname,
-    role: roleOfNode(node),
+    hostname: getLastValue(facts.hostname) ?? node.announced.hostname,
+    role: getNodeRole(node),
     ...selectVerdict(node),
     stage: status?.stage ?? null,
     ready: status?.ready ?? null,
     talosVersion: version?.talosVersion ?? null,
-    kubernetesVersion: lastValue(facts.kubernetesVersion),
+    kubernetesVersion: getLastValue(facts.kubernetesVersion),
     architecture: version?.architecture ?? null,
     schematic: extensions?.schematic ?? null,
     extensions: extensions?.list ?? null,
@@ -164,7 +171,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
       cordoned: kubernetes?.cordoned ?? null,
     },
     cpuPercent: node.cpuPercent,
-    cpuPercentSinceBoot: cpu && cpuSinceBoot(cpu),
+    cpuPercentSinceBoot: cpu && getCpuPercentSinceBoot(cpu),
     memory: { usedBytes: memory?.usedBytes ?? null, totalBytes: memory?.totalBytes ?? null },
     bootMarker: status?.bootMarker ?? null,
     sources: node.sources,
@@ -176,7 +183,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
 function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] {
   if (storage?.status !== 'ok') return null;
   return storage.value.map((system) => {
-    const problem = storageProblem(system);
+    const problem = getStorageReadProblem(system);
     const damages = problem === null && 'state' in system ? system.state.damages : null;
     return {
       id: system.id,
@@ -196,11 +203,11 @@ function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] 
 
 function clusterSnapshot(state: ClusterState): ClusterSnapshot {
   const etcd = selectEtcd(state);
-  const list = lastValue(state.etcdMembers);
+  const list = getLastValue(state.etcdMembers);
   const findAddress = (memberId: string): string | null =>
     selectNodes(state.nodes).find((node) => findEtcdMemberId(node, list) === memberId)?.address ?? null;
   return {
-    name: lastValue(state.clusterName),
+    name: getLastValue(state.clusterName),
     context: state.context,
     endpoints: state.endpoints,
     talosVersions: selectTalosVersions(state.nodes),

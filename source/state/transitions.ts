@@ -1,4 +1,4 @@
-import { lastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -9,7 +9,7 @@ const maxIntervalMs = 60_000;
 
 function isInTransition(node: NodeRecord | undefined): boolean {
   if (node?.contact.state !== 'answering') return false;
-  const status = lastValue(node.facts.machineStatus);
+  const status = getLastValue(node.facts.machineStatus);
   return status !== null && status.stage !== 'running';
 }
 

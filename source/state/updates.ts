@@ -1,19 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
-import { withClocks } from '../domain/clocks.ts';
-import { cpuPercent } from '../domain/cpu.ts';
+import { withClockSkew } from '../domain/clocks.ts';
+import { getCpuPercent } from '../domain/cpu.ts';
 import type { Failure } from '../domain/failure.ts';
 import { mergeInventory } from '../domain/inventory.ts';
-import { type Loaded, lastValue, loading, withError, withValue } from '../domain/loaded.ts';
+import { getLastValue, type Loaded, loadingState, withError, withValue } from '../domain/loaded.ts';
 import {
-  type Contact,
+  type ContactStatus,
   type FactName,
   type FactValues,
-  hasBooted,
+  hasBootMarkerChanged,
   type NodeRecord,
-  type Service,
+  type TalosService,
 } from '../domain/node.ts';
 import { withSharedNames } from '../domain/same-names.ts';
-import { steady, steadyMemory } from '../domain/steady.ts';
+import { stabilizeMemory, stabilizePercent } from '../domain/steady.ts';
 import type { ClusterState } from './cluster.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
@@ -28,14 +28,14 @@ function withNodes(state: ClusterState, changed: readonly NodeRecord[]): Cluster
 
 /** CPU usage is the difference between two samples, so it keeps its value until the next sample. */
 function withCpu(node: NodeRecord, value: FactValues['cpu']): NodeRecord {
-  const percent = cpuPercent(lastValue(node.facts.cpu), value);
+  const percent = getCpuPercent(getLastValue(node.facts.cpu), value);
   if (percent === null) return node;
-  const shown = { ...node.shown, cpuPercent: steady(node.shown.cpuPercent, percent) };
+  const shown = { ...node.shown, cpuPercent: stabilizePercent(node.shown.cpuPercent, percent) };
   return { ...node, cpuPercent: percent, shown };
 }
 
 function withMemory(node: NodeRecord, value: FactValues['memory']): NodeRecord {
-  const memory = steadyMemory(node.shown.memory, value);
+  const memory = stabilizeMemory(node.shown.memory, value);
   return memory === node.shown.memory ? node : { ...node, shown: { ...node.shown, memory } };
 }
 
@@ -47,15 +47,15 @@ function withLoad(node: NodeRecord, fact: FactName, value: unknown): NodeRecord 
 
 /** The CPU time counters restart at every boot, so earlier samples are useless. */
 function afterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
-  if (!hasBooted(before, now)) return now;
+  if (!hasBootMarkerChanged(before, now)) return now;
   const shown = { ...now.shown, cpuPercent: null };
-  return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loading } };
+  return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loadingState } };
 }
 
 /** Talos reports ages in whole seconds and responses take time, so the same moment varies between reads. */
 const sameMomentMs = 5000;
 
-function isSameService(a: Service, b: Service): boolean {
+function isSameService(a: TalosService, b: TalosService): boolean {
   const { changedAt: before, ...old } = a;
   const { changedAt: now, ...current } = b;
   const isSameMoment = before === null || now === null ? before === now : Math.abs(before - now) <= sameMomentMs;
@@ -66,9 +66,9 @@ function isSameService(a: Service, b: Service): boolean {
 function isSameValue<K extends FactName>(fact: K): (a: FactValues[K], b: FactValues[K]) => boolean {
   if (fact !== 'services') return isDeepStrictEqual;
   return (a, b) => {
-    const before = a as readonly Service[];
-    const now = b as readonly Service[];
-    return before.length === now.length && before.every((one, index) => isSameService(one, now[index] as Service));
+    const before = a as readonly TalosService[];
+    const now = b as readonly TalosService[];
+    return before.length === now.length && before.every((one, index) => isSameService(one, now[index] as TalosService));
   };
 }
 
@@ -102,12 +102,12 @@ export function applyReading<K extends FactName>(
   const answeredAt = { ...state.answeredAt };
   for (const address of values.keys()) answeredAt[address] = at;
   const next = { ...withNodes(state, changed), answeredAt };
-  if (fact === 'cpu') return { ...next, nodes: withClocks(next.nodes) };
+  if (fact === 'cpu') return { ...next, nodes: withClockSkew(next.nodes) };
   return fact === 'hostname' || fact === 'identity' ? { ...next, nodes: withSharedNames(next.nodes) } : next;
 }
 
 /** Stores the feed's findings about which nodes respond. */
-export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string, Contact>): ClusterState {
+export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string, ContactStatus>): ClusterState {
   const changed = [...contacts].flatMap(([address, contact]) => {
     const node = state.nodes.byId[address];
     return node && !isDeepStrictEqual(node.contact, contact) ? [{ ...node, contact }] : [];
@@ -138,9 +138,9 @@ export function applyList<K extends ListName | 'kubernetesNodes'>(
 /** Merges the node list with the cluster's own lists. This also runs after a node's identity is read. */
 export function applyInventory(state: ClusterState, fixedNodes: boolean): ClusterState {
   const lists = {
-    members: lastValue(state.members),
-    etcdMembers: lastValue(state.etcdMembers),
-    kubernetes: lastValue(state.kubernetesNodes),
+    members: getLastValue(state.members),
+    etcdMembers: getLastValue(state.etcdMembers),
+    kubernetes: getLastValue(state.kubernetesNodes),
   };
   const merged = withSharedNames(mergeInventory(state.nodes, lists, fixedNodes));
   const same =

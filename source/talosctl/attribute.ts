@@ -1,4 +1,4 @@
-import { isAddress, toCanonicalHost } from '../domain/address.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, parseErrorReport } from './failures.ts';
 import { quoteOutput } from './parse/not-understood.ts';
@@ -26,13 +26,13 @@ function findEndpointFailure(
     if (!failure.connection) continue;
     const isUnnamed = failure.dialled === null;
     const isNameFailure = failure.kind === 'name' && isUnnamed;
-    if (isNameFailure && isAddress(host)) continue;
+    if (isNameFailure && isIpAddress(host)) continue;
     // The endpoint relays two node errors unnamed: a failed handshake (booting or reset), and an unknown name.
     const mayBePassedOn = [...nodes].some(
-      (node) => node !== host && (failure.handshake || (isNameFailure && !isAddress(node))),
+      (node) => node !== host && (failure.handshake || (isNameFailure && !isIpAddress(node))),
     );
     const certain = (isUnnamed && !mayBePassedOn) || failure.dialled === host;
-    const possible = isUnnamed || certain || (!isAddress(host) && !nodes.has(failure.dialled ?? ''));
+    const possible = isUnnamed || certain || (!isIpAddress(host) && !nodes.has(failure.dialled ?? ''));
     if (possible) return { ...toPlainFailure(failure), connection: true, answered: false, certain };
   }
   return null;

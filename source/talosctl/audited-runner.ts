@@ -1,4 +1,4 @@
-import { outcomes } from '../domain/history.ts';
+import { auditOutcomes } from '../domain/history.ts';
 import { isMutatingCommand } from './commands.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
@@ -8,12 +8,12 @@ export interface AuditedCall {
   readonly node: string | null;
   /** This is the command line, starting with talosctl, without the talosconfig and context. */
   readonly what: readonly string[];
-  /** This is one of `outcomes`, or a message. */
+  /** This is one of `auditOutcomes`, or a message. */
   readonly outcome: string;
 }
 
 function describeOutcome({ exitCode, failure }: CallResult): string {
-  if (exitCode !== null) return outcomes.exited(exitCode);
+  if (exitCode !== null) return auditOutcomes.exited(exitCode);
   return failure === null ? 'how it ended is not known' : failure.message;
 }
 
@@ -38,7 +38,7 @@ export function createAuditedRunner(runner: TalosctlRunner, note: (call: Audited
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];
     const log = (outcome: string): void => note({ node, what: words, outcome });
     try {
-      log(outcomes.begun);
+      log(auditOutcomes.begun);
     } catch (error) {
       return toNotRunResponse(error);
     }

@@ -1,7 +1,7 @@
-import type { Derived } from '../domain/apply/derived.ts';
-import { derivedValues } from '../domain/apply/derived-values.ts';
+import type { DerivedValuesByPath } from '../domain/apply/derived.ts';
+import { collectDerivedValues } from '../domain/apply/derived-values.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
-import type { Member } from '../domain/kubernetes-nodes.ts';
+import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -29,30 +29,30 @@ import { createPartsClient, type PartsClient } from './tabs/parts.ts';
 
 /** Reads all values from `get TYPE -o json`, without secrets. */
 const createDerivedReader =
-  (type: string): ResourceReader<Derived> =>
+  (type: string): ResourceReader<DerivedValuesByPath> =>
   (resources) => {
     const printed = resources.map(({ metadata, spec }) => ({ id: String(metadata.id), spec }));
-    const values = [...derivedValues(type, printed)];
+    const values = [...collectDerivedValues(type, printed)];
     return new Map(values.map(([key, text]) => [sanitizeLine(key), sanitizeLine(text)]));
   };
 
 /** This part of the client reads the resources that Talos derives from a node's configuration. */
 interface DerivedResourcesClient {
   /**
-   * Makes one call for each of the `derivedTypes`. Types that this Talos lacks, or that the role may not read, are left
+   * Makes one call for each of the `listAffectedResourceTypes`. Types that this Talos lacks, or that the role may not read, are left
    * out.
    */
   readDerived(
     types: readonly string[],
     address: string,
     via: RequestOptions,
-  ): Promise<Derived | { readonly problem: string }>;
+  ): Promise<DerivedValuesByPath | { readonly problem: string }>;
 }
 
 function createDerivedClient(
   read: <T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
 ): DerivedResourcesClient {
-  async function readType(type: string, address: string, via: RequestOptions): Promise<Derived | string> {
+  async function readType(type: string, address: string, via: RequestOptions): Promise<DerivedValuesByPath | string> {
     const reading = await read(resourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
     const values = reading.values.get(address);
     if (values) return values;
@@ -115,7 +115,7 @@ export interface TalosClient
     DerivedResourcesClient {
   readFact<K extends FactName>(fact: K, nodes: readonly string[], via: RequestOptions): Promise<Reading<FactValues[K]>>;
   /** These cluster-wide lists are read from one node, because every node reports the same. */
-  readMembers(node: string, via: RequestOptions): Promise<Reading<readonly Member[]>>;
+  readMembers(node: string, via: RequestOptions): Promise<Reading<readonly DiscoveryMember[]>>;
   readEtcdMembers(node: string, via: RequestOptions): Promise<Reading<readonly EtcdMember[]>>;
   readClusterName(node: string, via: RequestOptions): Promise<Reading<string>>;
   /** Reads a node's Kubernetes containers, both running and exited. */

@@ -1,4 +1,4 @@
-import type { Container, ImageName } from '../domain/tabs/containers.ts';
+import type { Container, ImageListRow } from '../domain/tabs/containers.ts';
 import { parseImageVersion, readKubernetesVersion } from './parse/resources.ts';
 import { parseContainerRows, parseImages } from './parsers.ts';
 import {
@@ -30,7 +30,7 @@ const findKubeletImage = (containers: readonly Container[]): string =>
 const extractDigest = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
 
 /** If the running `image` is unknown, all kubelet images must have one version. Talos removes unused ones. */
-function findVersionInImages(images: readonly ImageName[], image: string): string | null {
+function findVersionInImages(images: readonly ImageListRow[], image: string): string | null {
   const own = images.filter((one) =>
     image === '' ? /\/kubelet:/.test(one.name) : one.digest === extractDigest(image),
   );

@@ -2,10 +2,15 @@ import { createHash } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
 import * as z from 'zod';
-import { extensionsIn, schematicText } from '../domain/deploy/extensions.ts';
-import { type BareMachine, type BootedImage, guessArchitecture, type UnreadPart } from '../domain/deploy/machine.ts';
-import { viewDisks } from '../domain/disks.ts';
-import type { WithoutCredentials } from '../domain/machine.ts';
+import { formatSchematicYaml, parseSchematicExtensions } from '../domain/deploy/extensions.ts';
+import {
+  type BareMachine,
+  type BootedImage,
+  guessArchitecture,
+  type MachineReadFailure,
+} from '../domain/deploy/machine.ts';
+import { buildDiskViews } from '../domain/disks.ts';
+import type { InsecureProbeResult } from '../domain/machine.ts';
 import { type ActionOutcome, toActionOutcome } from './action-client.ts';
 import type { ProgramRunner } from './child.ts';
 import type { TalosctlExecutable } from './commands.ts';
@@ -25,7 +30,7 @@ const applyTimeoutMs = 60_000;
 
 /** Talks to machines in maintenance mode. They have no secrets yet, so no client certificate is needed. */
 export interface MaintenanceClient {
-  look(address: string, signal: AbortSignal): Promise<WithoutCredentials>;
+  look(address: string, signal: AbortSignal): Promise<InsecureProbeResult>;
   read(address: string, signal: AbortSignal): Promise<BareMachine>;
   /**
    * Sends a machine its configuration, upon which it installs Talos and restarts. `file` must be private, because it
@@ -35,7 +40,7 @@ export interface MaintenanceClient {
 }
 
 /** Infers the machine's state from how a command with `--insecure` ended. */
-function classifyInsecureResponse({ failure, exitCode, stderr }: CallResult): WithoutCredentials {
+function classifyInsecureResponse({ failure, exitCode, stderr }: CallResult): InsecureProbeResult {
   if (failure !== null) return 'silent';
   if (exitCode === 0) return 'answers';
   // A configured machine hangs up on a client without a certificate, often before the reason is read.
@@ -57,13 +62,13 @@ const unknownImage: ImageDetails = { schematic: null, contents: null, factory: n
 /** Reads `get extensionstatuses`. The empty schematic's text is known even if the machine omits it. */
 const readImageDetails: ResourceReader<ImageDetails> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
-  const empty = schematicText([]);
+  const empty = formatSchematicYaml([]);
   const contents = reported ?? (resources.isMatchingSchematic(schematic, empty) ? empty : null);
   return {
     schematic,
     contents,
     factory,
-    extensions: contents === null ? list.map(({ name }) => `siderolabs/${name}`) : extensionsIn(contents),
+    extensions: contents === null ? list.map(({ name }) => `siderolabs/${name}`) : parseSchematicExtensions(contents),
   };
 };
 
@@ -130,9 +135,9 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
     },
 
     async read(address, signal) {
-      const unread: UnreadPart[] = [];
+      const unread: MachineReadFailure[] = [];
       /** Returns null if the machine lacks the value or the read fails. A failure is added to `unread`. */
-      async function readValue<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
+      async function readValue<T>(name: MachineReadFailure['part'], reader: Reader<T>): Promise<T | null> {
         const result = parseOptionalValue(
           await start(buildInsecureArguments(address, reader.command), signal),
           reader,
@@ -166,7 +171,7 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
         system,
         processors,
         memoryBytes: memory === 0 ? null : memory,
-        disks: viewDisks({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
+        disks: buildDiskViews({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
         links: (await readValue('links', part(networkParts.links))) ?? [],
         addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
         cards: (await readValue('cards', resourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],

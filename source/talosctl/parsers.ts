@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Mount } from '../domain/file-systems.ts';
-import type { EtcdStatus, Memory, Service, VersionInfo } from '../domain/node.ts';
-import type { EphemeralRoom } from '../domain/preflight/survey.ts';
+import type { EtcdStatus, MemoryUsage, TalosService, VersionInfo } from '../domain/node.ts';
+import type { EphemeralSpace } from '../domain/preflight/survey.ts';
 import type { Connection } from '../domain/tabs/connections.ts';
-import type { Container, ContainerUse, ImageName } from '../domain/tabs/containers.ts';
+import type { Container, ContainerUsage, ImageListRow } from '../domain/tabs/containers.ts';
 import type { TimeCheck } from '../domain/tabs/overview.ts';
 import type { Process } from '../domain/tabs/processes.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
@@ -208,7 +208,7 @@ function requireFirstRow<R>(rows: readonly R[]): R {
 }
 
 const parseServiceTable = createTableParser(['SERVICE'], parseServiceRow, (rows) => rows);
-export const parseServices: OutputParser<readonly Service[]> = (stdout, ...rest) =>
+export const parseServices: OutputParser<readonly TalosService[]> = (stdout, ...rest) =>
   parseServiceTable(joinMultilineMessages(stdout), ...rest);
 export const parseEtcdStatus: OutputParser<EtcdStatus> = createTableParser(
   ['MEMBER'],
@@ -220,7 +220,7 @@ export const parseEtcdMembers: OutputParser<readonly EtcdMember[]> = createTable
   parseEtcdMemberRow,
   (rows) => rows,
 );
-export const parseMemory: OutputParser<Memory> = createTableParser(['TOTAL'], parseMemoryRow, requireFirstRow);
+export const parseMemory: OutputParser<MemoryUsage> = createTableParser(['TOTAL'], parseMemoryRow, requireFirstRow);
 
 export const parseTimeCheck: OutputParser<TimeCheck> = createTableParser(
   ['NTP-SERVER'],
@@ -257,14 +257,14 @@ export const parseContainerRows: OutputParser<readonly Container[]> = createList
 );
 
 /** Parses `stats [-k]`. */
-export const parseContainerStats: OutputParser<readonly ContainerUse[]> = createListParser(
+export const parseContainerStats: OutputParser<readonly ContainerUsage[]> = createListParser(
   ['NAMESPACE'],
   parseContainerStatsRow,
   (rows) => rows,
 );
 
 /** Parses `image list`, with or without the LABELS column. */
-export const parseImages: OutputParser<readonly ImageName[]> = createListParser(
+export const parseImages: OutputParser<readonly ImageListRow[]> = createListParser(
   ['IMAGE'],
   parseImageRow,
   (rows) => rows,
@@ -282,7 +282,7 @@ export const parseMounts: OutputParser<readonly Mount[]> = createListParser(
 );
 
 /** Parses the space on /var from `mounts`. The value is null if it is not mounted. */
-export const parseEphemeralSpace: OutputParser<EphemeralRoom | null> = createTableParser(
+export const parseEphemeralSpace: OutputParser<EphemeralSpace | null> = createTableParser(
   ['FILESYSTEM'],
   parseMountRow,
   findEphemeralSpace,

@@ -3,11 +3,11 @@ import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeSync } from 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { configurationFile } from '../domain/apply/change.ts';
+import { configDescriptorPath } from '../domain/apply/change.ts';
 import { removeFolderOnExit } from './guard.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
-export const privateFileArgument = configurationFile;
+export const privateFileArgument = configDescriptorPath;
 
 /** A kubeconfig takes only a few kB. */
 const maxFileBytes = 1024 * 1024;

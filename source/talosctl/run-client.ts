@@ -1,4 +1,4 @@
-import { newTalosconfigCommand } from '../domain/talosconfig.ts';
+import { buildConfigNewArgs } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { attributeResponse } from './attribute.ts';
 import { quoteOutput } from './parse/not-understood.ts';
@@ -182,7 +182,7 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
   return {
     readBootId: (node, via) => read(bootIdReader, [node], via),
     createTalosconfig: (node, roles, path, via) =>
-      runOnNode(node, newTalosconfigCommand(roles, path), via, path, () => true as const),
+      runOnNode(node, buildConfigNewArgs(roles, path), via, path, () => true as const),
     takeSnapshot: (node, path, via) => runOnNode(node, ['etcd', 'snapshot', path], via, path, parseSavedSnapshot),
     async collectSupport(node, path, isUnencrypted, via, onOutput) {
       const call = { command: buildSupportCommand(path, isUnencrypted), writes: path, nodes: [node], ...via };

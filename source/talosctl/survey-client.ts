@@ -1,6 +1,6 @@
 import { inferPendingKind } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
-import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/preflight/survey.ts';
+import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { attributeResponse } from './attribute.ts';
 import { defaultBootEntryPath, parseDefaultBootVersion, readBootedEntry } from './parse/boot-entries.ts';
@@ -28,11 +28,11 @@ import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** The value type of each survey fact, without the `Loaded` wrapper. */
 export type SurveyValues = {
-  readonly [K in SurveyFact]: NodeSurvey[K] extends Loaded<infer T> ? T : never;
+  readonly [K in NodeSurveyKey]: NodeSurvey[K] extends Loaded<infer T> ? T : never;
 };
 
 /** Returns the active configuration, with the documents and Kubernetes images of the one on disk. */
-function mergeActiveAndDiskConfig(all: readonly PrintedConfiguration[]): MachineConfiguration | null {
+function mergeActiveAndDiskConfig(all: readonly PrintedConfiguration[]): MachineConfigSummary | null {
   const [active, disk] = [false, true].map((is) => all.find(({ isOnDisk }) => isOnDisk === is));
   if (!active?.value || !disk) return active?.value ?? null;
   const { documents: _, ...rest } = active.value;
@@ -51,11 +51,11 @@ function mergeActiveAndDiskConfig(all: readonly PrintedConfiguration[]): Machine
 }
 
 /** The last document of a truncated response may still be valid YAML, so completeness is checked separately. */
-const parseConfigurations: OutputParser<MachineConfiguration> = (
+const parseConfigurations: OutputParser<MachineConfigSummary> = (
   stdout,
   requested,
   answered,
-): ParsedOutput<MachineConfiguration> => {
+): ParsedOutput<MachineConfigSummary> => {
   const printed = parseMachineConfigurations(stdout);
   const last = printed.at(-1);
   const { byNode, unnamed, garbage } = groupByNode(
@@ -64,7 +64,7 @@ const parseConfigurations: OutputParser<MachineConfiguration> = (
   );
   const isComplete = (node: string, one: PrintedConfiguration): boolean =>
     one !== last || (stdout.endsWith('\n') && answered(node));
-  const values = new Map<string, MachineConfiguration>();
+  const values = new Map<string, MachineConfigSummary>();
   const unreadable = new Map<string, string>();
   for (const [node, all] of byNode) {
     const value = all.every((one) => isComplete(node, one)) ? mergeActiveAndDiskConfig(all) : null;
@@ -75,7 +75,7 @@ const parseConfigurations: OutputParser<MachineConfiguration> = (
 };
 
 /** The commands are explained in docs/dev/talos.md, "Reading". */
-const surveyReaders: { readonly [K in SurveyFact]: Reader<SurveyValues[K]> } = {
+const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } = {
   security: resourceReader('securitystate', resources.readBootSecurity),
   configuration: {
     // This returns two resources: `persistent` was written last, and `v1alpha1` is in effect.
@@ -132,7 +132,7 @@ export function isImageName(text: string): boolean {
 /** The client methods that an upgrade plan needs. */
 export interface SurveyClient {
   /** Reads one fact for an upgrade plan. A resource that a node's Talos is too old for counts as empty. */
-  readSurvey<K extends SurveyFact>(
+  readSurvey<K extends NodeSurveyKey>(
     fact: K,
     nodes: readonly string[],
     via: RequestOptions,
@@ -162,7 +162,7 @@ function listUnsupportedNodes<T>({ errors }: Reading<T>): readonly string[] {
 }
 
 export function createSurveyClient({ runner, read, readIndividually, refusal }: SurveyClientOptions): SurveyClient {
-  async function readSurvey<K extends SurveyFact>(
+  async function readSurvey<K extends NodeSurveyKey>(
     fact: K,
     requested: readonly string[],
     via: RequestOptions,
@@ -229,7 +229,10 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
   }
 
   const twoStepReaders: {
-    readonly [K in SurveyFact]?: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<SurveyValues[K]>>;
+    readonly [K in NodeSurveyKey]?: (
+      nodes: readonly string[],
+      via: RequestOptions,
+    ) => Promise<Reading<SurveyValues[K]>>;
   } = { kernelArguments: readKernelArguments, defaultVersion: readDefaults };
 
   return {

@@ -1,5 +1,5 @@
-import { isFields } from '../domain/fields.ts';
-import { fieldsOfKind } from '../domain/tabs/known-fields.ts';
+import { isPlainObject } from '../domain/fields.ts';
+import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
 import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
@@ -32,14 +32,18 @@ function listUnknownFields(fieldsYaml: string, kind: string): readonly (readonly
   const read = parseConfigDocuments(fieldsYaml);
   const value = 'documents' in read ? read.documents[0]?.value : undefined;
   const paths: (readonly string[])[] = [];
-  function walk(fields: unknown, known: ReturnType<typeof fieldsOfKind> | undefined, path: readonly string[]): void {
-    if (!isFields(fields) || known?.fields == null) {
+  function walk(
+    fields: unknown,
+    known: ReturnType<typeof getFieldsForKind> | undefined,
+    path: readonly string[],
+  ): void {
+    if (!isPlainObject(fields) || known?.fields == null) {
       paths.push(path);
       return;
     }
     for (const [key, one] of Object.entries(fields)) walk(one, known.fields.get(key), [...path, key]);
   }
-  if (isFields(value)) walk(value, fieldsOfKind(kind === mainDocumentRef.kind ? null : kind), []);
+  if (isPlainObject(value)) walk(value, getFieldsForKind(kind === mainDocumentRef.kind ? null : kind), []);
   return paths;
 }
 

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../domain/command-line.ts';
-import { createArchive } from '../domain/logs/archive.ts';
-import { noChoices } from '../domain/preflight/plan.ts';
+import { createLogArchive } from '../domain/logs/archive.ts';
+import { defaultUpgradeChoices } from '../domain/preflight/plan.ts';
 import { initialCluster } from '../state/cluster.ts';
 import { createLogStore } from '../state/logs/log-tail.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
@@ -35,7 +35,7 @@ function withoutCluster({ releases }: DeploySource) {
     survey: still(),
     run: still({ kind: 'none' }),
     releases,
-    defaults: noChoices,
+    defaults: defaultUpgradeChoices,
     commandLine: null,
   });
   const sources: PageSources = {
@@ -76,7 +76,7 @@ export async function runDeployScreen({ source, shutdown, ...options }: DeploySc
     ...withoutCluster(source),
     deploy: { source, end },
     log: createLogStore(),
-    archive: createArchive(0),
+    archive: createLogArchive(0),
     onShowLogs: ignore,
     readContainers: async () => [],
     exporter: () => still<ExportSource>(),

@@ -1,4 +1,4 @@
-import type { FirstState, Remembered } from '../domain/node.ts';
+import type { CachedNodeInfo, InitialMachineStatus } from '../domain/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../text/width.ts';
 import { type ColumnName, columnSpaces, headingLine, markWidth, placeNodeColumns } from './format/columns.ts';
 
@@ -7,9 +7,9 @@ export interface FirstPicture {
   /** The addresses of the nodes that are contacted first. */
   readonly nodes: readonly string[];
   /** The nodes' names and roles from the previous session, by address. */
-  readonly remembered: Readonly<Record<string, Remembered>>;
+  readonly remembered: Readonly<Record<string, CachedNodeInfo>>;
   /** The states that the nodes have reported so far, by address. */
-  readonly states: ReadonlyMap<string, FirstState>;
+  readonly states: ReadonlyMap<string, InitialMachineStatus>;
   readonly columns: number;
   readonly rows: number;
   readonly colours: boolean;
@@ -19,7 +19,7 @@ const green = '\u001b[32m';
 const yellow = '\u001b[33m';
 
 /** This uses Talos's own terms, because the health of the node's services is not known yet. */
-function formatNodeState(state: FirstState | undefined): { readonly text: string; readonly colour: string } {
+function formatNodeState(state: InitialMachineStatus | undefined): { readonly text: string; readonly colour: string } {
   if (!state) return { text: '–', colour: '' };
   if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellow };
   return state.ready ? { text: '● ready', colour: green } : { text: '▲ not ready', colour: yellow };

@@ -1,7 +1,7 @@
-import { lastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
-import { type OwnKeys, setOwnKeys, withOwnKeys } from '../domain/own-keys.ts';
+import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domain/own-keys.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
@@ -98,7 +98,7 @@ export interface ScreenOptions {
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: Deploying | null;
   /** These are the user's custom keys, by action. */
-  readonly keys?: OwnKeys;
+  readonly keys?: CustomKeysByAction;
   /** This is the view state saved from the previous session. */
   readonly start?: Partial<ViewState>;
   readonly size: () => { readonly columns: number; readonly rows: number };
@@ -194,9 +194,9 @@ function followChanges(screen: Screen, { cluster, upgrade, sources, later }: Scr
 }
 
 /** Applies the user's custom keys, and keeps the bindings for either the deployment or the cluster screen. */
-function buildKeyBindings(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
-  setOwnKeys(keys);
-  const own = withOwnKeys(bindings, keys);
+function buildKeyBindings(keys: CustomKeysByAction, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
+  setCustomKeys(keys);
+  const own = withCustomKeys(bindings, keys);
   // The help dialog opens on both screens.
   const isHere = (place: Focus): boolean =>
     place === 'dialog' || deployPages.some((page) => page === place) === isDeploy;
@@ -253,7 +253,7 @@ export function makeScreen(options: ScreenOptions): Screen {
   const getPlan = createPlanReader(cluster, upgrade);
   const unfinished = createUnfinished({
     run: upgrade.run,
-    clusterId: () => lastValue(upgrade.survey.getState().cluster.clusterId),
+    clusterId: () => getLastValue(upgrade.survey.getState().cluster.clusterId),
     hasKey: () => getFocus(view.getState()) === 'table',
     now,
   });
@@ -264,7 +264,7 @@ export function makeScreen(options: ScreenOptions): Screen {
 
   function shownServices() {
     const node = selectedNode();
-    const services = node ? lastValue(node.facts.services) : null;
+    const services = node ? getLastValue(node.facts.services) : null;
     return services ? orderServices(services) : [];
   }
 

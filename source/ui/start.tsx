@@ -2,7 +2,7 @@ import chalk from 'chalk';
 import { render } from 'ink';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
-import type { OwnKeys } from '../domain/own-keys.ts';
+import type { CustomKeysByAction } from '../domain/own-keys.ts';
 import { createThrottledStore } from '../terminal/commit-gate.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { type TerminalOutput, watchResize } from '../terminal/output.ts';
@@ -58,7 +58,7 @@ export interface StartOptions {
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: Deploying;
   /** These are the user's custom keys, by action. */
-  readonly keys: OwnKeys;
+  readonly keys: CustomKeysByAction;
   /** This is the view saved by the previous session, as read from the file and not yet validated. */
   readonly remembered: Readonly<Record<string, unknown>>;
   readonly colours: boolean;

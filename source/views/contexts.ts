@@ -1,9 +1,9 @@
-import { certificateText, validityText } from '../domain/age.ts';
+import { describeCertificateExpiry, formatRemainingValidity } from '../domain/age.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
 import { assessEtcd } from '../domain/health/cluster.ts';
-import { nodeAssessment } from '../domain/health.ts';
+import { assessNodeInDetail } from '../domain/health.ts';
 import { nodeName } from '../domain/node.ts';
-import { limitLines, listed } from '../domain/words.ts';
+import { formatNameList, limitLines } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectOtherReasons } from '../state/findings.ts';
@@ -19,7 +19,7 @@ const maxListedNodes = 20;
 /** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
 function listClusterProblems(cluster: ClusterState): readonly string[] {
   const ofNodes = selectNodes(cluster.nodes).flatMap((node) => {
-    const [first] = nodeAssessment(node).reasons;
+    const [first] = assessNodeInDetail(node).reasons;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
   const others = selectOtherReasons(cluster);
@@ -65,7 +65,7 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
   if (notAfter === null) return { label, text: 'expiry date unknown' };
   const day = new Date(notAfter).toISOString().slice(0, 10);
   const text = `${notAfter <= now ? 'expired on' : 'valid until'} ${day}`;
-  return certificateText(notAfter, now) === null ? { label, text } : { label, text, tone: 'warning' };
+  return describeCertificateExpiry(notAfter, now) === null ? { label, text } : { label, text, tone: 'warning' };
 }
 
 function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
@@ -81,7 +81,7 @@ function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): 
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
     {
       label: 'nodes',
-      text: sanitizeLine(nodes.length > maxListedNodes ? listed(nodes) : nodes.join(', ')) || 'as discovered',
+      text: sanitizeLine(nodes.length > maxListedNodes ? formatNameList(nodes) : nodes.join(', ')) || 'as discovered',
     },
   ];
 }
@@ -98,7 +98,7 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
       healthCell(check),
       versionsCell(check),
       ...(hasMarks ? [marksCell(entry)] : []),
-      validityText(certificateNotAfter, cluster.clock),
+      formatRemainingValidity(certificateNotAfter, cluster.clock),
       `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
     ],
     words: [...nodes, ...endpoints].join(' '),

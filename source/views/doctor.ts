@@ -1,19 +1,19 @@
-import { timeSince } from '../domain/age.ts';
+import { formatTimeSince } from '../domain/age.ts';
 import { talosTuiLine } from '../domain/command-line.ts';
-import type { Happening } from '../domain/doctor/changes-before.ts';
+import type { RecentChange } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
-  evidenceFor,
   formatReadCommand,
-  isFailure,
+  isPermanentFailure,
+  listEvidence,
 } from '../domain/doctor/finding.ts';
-import { isAwaited } from '../domain/doctor/unexplained.ts';
-import { type FindingName, isApart } from '../domain/finding-kinds.ts';
-import { userKey } from '../domain/own-keys.ts';
-import { isDue, releaseMarks } from '../domain/releases/notices.ts';
-import { counted, listed } from '../domain/words.ts';
+import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
+import { type FindingName, isApplicationFinding } from '../domain/finding-kinds.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
+import { releaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
+import { formatNameList, pluralize } from '../domain/words.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
@@ -72,19 +72,19 @@ const pageRows = (input: Input): readonly DoctorRow[] => [
 
 /** Returns e.g. "lab-2: its clock is 2 h behind". */
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
-  nodes.length === 0 ? finding.text : `${listed(nodes)}: ${finding.text}`;
+  nodes.length === 0 ? finding.text : `${formatNameList(nodes)}: ${finding.text}`;
 
-const sinceText = ({ since }: DoctorFinding, now: number): string => (since == null ? '' : timeSince(since, now));
+const sinceText = ({ since }: DoctorFinding, now: number): string => (since == null ? '' : formatTimeSince(since, now));
 
 /** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
-function changeText(change: Happening, input: Input): string {
+function changeText(change: RecentChange, input: Input): string {
   const { at, node, what, kind } = change;
   const hasFailed = 'end' in change && change.end === 'failed';
   const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
-  return `${timeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
+  return `${formatTimeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
 }
 
-const changeJson = (change: Happening) => ({
+const changeJson = (change: RecentChange) => ({
   at: new Date(change.at).toISOString(),
   node: change.node,
   kind: change.kind,
@@ -116,9 +116,9 @@ function rowDetails({ finding, group, isCause }: DoctorRow, input: Input): reado
 function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
-  const press = fix?.does === 'restart' ? ` Press ${userKey('fix', 'f')} to restart ${fix.service}.` : '';
+  const press = fix?.does === 'restart' ? ` Press ${actionKeyLabel('fix', 'f')} to restart ${fix.service}.` : '';
   const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
-  return [...details, ...(all === listed(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
+  return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
 const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
@@ -129,7 +129,13 @@ const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
 function sheetRow(row: DoctorRow, input: Input, details: typeof rowDetails): SheetRow {
   const { key, finding, isCause } = row;
   const { glyph, tone } = isCause ? getFindingStyle(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
-  const kind = !isCause ? '' : finding.gravity === 'notice' ? 'notice: ' : isApart(finding) ? 'application: ' : '';
+  const kind = !isCause
+    ? ''
+    : finding.gravity === 'notice'
+      ? 'notice: '
+      : isApplicationFinding(finding)
+        ? 'application: '
+        : '';
   return {
     key,
     cells: [`${glyph} ${kind}${sentence(row)}`, sinceText(finding, input.now)],
@@ -207,23 +213,23 @@ function mutedCounts(input: Input): Diagnosis['muted'] {
 
 /** Lists the versions that are due for an upgrade. `isShort` uses one line, to leave space for problems. */
 function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
-  const due = selectReleaseNotices(cluster).filter(isDue);
+  const due = selectReleaseNotices(cluster).filter(shouldShowNotice);
   if (due.length === 0) return [];
-  const short = due.map((one) => `${one.product} ${one.version} ${releaseMarks(one)[0]}`);
+  const short = due.map((one) => `${one.product} ${one.version} ${releaseBadgeVariants(one)[0]}`);
   return isShort
-    ? [{ label: 'notice', text: listed(short), tone: 'dim' }]
+    ? [{ label: 'notice', text: formatNameList(short), tone: 'dim' }]
     : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyText() }];
 }
 
 /** Returns the names of the checks that have read something, and the number of nodes. */
 const checked = (input: Input) => ({
-  nodes: counted(selectNodes(input.cluster.nodes).length, 'node'),
+  nodes: pluralize(selectNodes(input.cluster.nodes).length, 'node'),
   names: summarizeChecks(examined(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
 });
 
 function stillOpen(input: Input): readonly Detail[] {
   const open = summarizeChecks(examined(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
-  return open.length === 0 ? [] : [{ label: 'reading', text: counted(open.length, 'more check') }];
+  return open.length === 0 ? [] : [{ label: 'reading', text: pluralize(open.length, 'more check') }];
 }
 
 /** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */
@@ -238,7 +244,7 @@ function scope(input: Input): readonly Detail[] {
     ),
     ...(diagnosis.starting.length === 0
       ? []
-      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: waiting a few minutes is normal` }]),
+      : [{ label: 'starting', text: `${formatNameList(diagnosis.starting)}: waiting a few minutes is normal` }]),
     ...diagnosis.recovering.map((text) => ({ label: 'recovering', text })),
     ...(muted.length === 0 ? [] : [{ label: 'muted', text: muted.join(', ') }]),
   ];
@@ -257,7 +263,7 @@ function allClear(input: Input): readonly Detail[] {
 }
 
 const isComplete = ({ cluster, own }: Input): boolean =>
-  own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaited);
+  own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaitingResponse);
 
 /** A cluster-wide outage is named in the headline, regardless of its position in the list. */
 function outageSuffixText(findings: readonly DoctorFinding[]): string {
@@ -272,21 +278,21 @@ function verdict(input: Input): ViewVerdict {
     if (!isComplete(input)) return { text: 'looking …', gravity: 'not known' };
     const { starting, unreadStorage } = examined(input);
     if (unreadStorage.length > 0)
-      return { text: `cannot read ${listed(unreadStorage)}; no other problem found`, gravity: 'not known' };
+      return { text: `cannot read ${formatNameList(unreadStorage)}; no other problem found`, gravity: 'not known' };
     const { length } = starting;
     return length === 0
       ? { text: 'nothing is wrong', gravity: 'fine' }
       : {
-          text: `too early to assess ${counted(length, 'node')}; nothing else is wrong`,
+          text: `too early to assess ${pluralize(length, 'node')}; nothing else is wrong`,
           gravity: 'not known',
         };
   }
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const isGrave = gravestSign(findings).tone === 'bad';
-  const apart = groups.filter(({ cause }) => isApart(cause)).length;
+  const apart = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
   const counts = [
-    groups.length > apart ? counted(groups.length - apart, 'problem') : 'no problem with the cluster',
-    ...(apart > 0 ? [counted(apart, 'application problem')] : []),
+    groups.length > apart ? pluralize(groups.length - apart, 'problem') : 'no problem with the cluster',
+    ...(apart > 0 ? [pluralize(apart, 'application problem')] : []),
   ];
   return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
 }
@@ -324,7 +330,7 @@ const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
   run: finding.run,
   id: finding.key,
   since: since == null ? null : new Date(since).toISOString(),
-  evidence: evidenceFor(finding),
+  evidence: listEvidence(finding),
   command: formatReadCommand(finding),
 });
 
@@ -346,7 +352,7 @@ const echoes: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
 function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
   if (!row.isCause) {
     const isTelling =
-      isFailure(row.finding) || !(row.group.cause.evidence?.length || echoes.includes(row.finding.name));
+      isPermanentFailure(row.finding) || !(row.group.cause.evidence?.length || echoes.includes(row.finding.name));
     const quoted = row.group.cause.evidence?.map(({ text }) => text) ?? [];
     const [first] = isTelling ? newEvidence(row.finding) : [];
     return first === undefined || quoted.includes(first.text) ? [] : [first];
@@ -379,7 +385,7 @@ export const doctorReport: Report<DoctorState> = {
     const { nodes, names } = checked(input);
     return [
       ...listDoctorRows(input, 'notices').map(noticeLine),
-      `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${counted(names.length, 'check')} (--checks lists them)`}`,
+      `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${pluralize(names.length, 'check')} (--checks lists them)`}`,
       ...[...stillOpen(input), ...scope(input)].map(({ label, text }) => `${label}: ${text}`),
       ...releaseLines(selectReleaseNotices(input.cluster)),
     ];

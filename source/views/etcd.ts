@@ -1,22 +1,22 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
-import { timeSince } from '../domain/age.ts';
-import { bytesText } from '../domain/bytes.ts';
+import { formatTimeSince } from '../domain/age.ts';
+import { formatBytes } from '../domain/bytes.ts';
 import {
   type EtcdMemberHealth,
+  type EtcdMemberView,
   getFragmentationRatio,
-  type MemberView,
   pickMemberToQuery,
 } from '../domain/etcd-members.ts';
 import {
-  adviceOnAlarm,
-  alarmAdvice,
-  alarmPlace,
-  corruptEverywhere,
+  allCorruptRemedy,
   describeEtcd,
-  statusNotAllowed,
+  etcdNotAllowedMessage,
+  formatAlarmTarget,
+  getAlarmRemedy,
+  getClusterAlarmRemedy,
 } from '../domain/etcd-words.ts';
-import { lastValue } from '../domain/loaded.ts';
-import { type EtcdStatus, roleOfNode } from '../domain/node.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import { type EtcdStatus, getNodeRole } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectEtcd, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
@@ -36,12 +36,12 @@ const standings: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone
 
 const percentText = (share: number): string => `${Math.round(share * 100)} %`;
 
-const hasAlarm = ({ standing, alarms }: MemberView): boolean => standing === 'healthy' && alarms.length > 0;
+const hasAlarm = ({ standing, alarms }: EtcdMemberView): boolean => standing === 'healthy' && alarms.length > 0;
 
 /** Returns e.g. "✖ does not respond, 12 min". `clock` is the cluster's coarse clock. */
-function stateText(view: MemberView, clock: number): string {
+function stateText(view: EtcdMemberView, clock: number): string {
   const { standing, label, silentSince, alarms } = view;
-  const age = silentSince === null || standing === 'healthy' ? '' : `, ${timeSince(silentSince, clock)}`;
+  const age = silentSince === null || standing === 'healthy' ? '' : `, ${formatTimeSince(silentSince, clock)}`;
   if (hasAlarm(view)) return `▲ alarm ${alarms.join(', ')}`;
   return `${standings[standing][0]} ${label ?? 'healthy'}${age}`;
 }
@@ -49,7 +49,7 @@ function stateText(view: MemberView, clock: number): string {
 function inUseText(status: EtcdStatus): string {
   if (status.inUseBytes === null) return unknown;
   const idle = getFragmentationRatio(status);
-  return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` (${percentText(1 - idle)})`}`;
+  return `${formatBytes(status.inUseBytes)}${idle === null ? '' : ` (${percentText(1 - idle)})`}`;
 }
 
 const columns: readonly SheetColumn[] = [
@@ -65,7 +65,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'ETCD', dropOrder: 7 },
 ];
 
-function memberCells(view: MemberView, clock: number): readonly string[] {
+function memberCells(view: EtcdMemberView, clock: number): readonly string[] {
   const { name, address, role, status, lag } = view;
   const idle = status && getFragmentationRatio(status);
   return [
@@ -73,7 +73,7 @@ function memberCells(view: MemberView, clock: number): readonly string[] {
     address ?? unknown,
     role,
     stateText(view, clock),
-    status && status.dbBytes !== null ? bytesText(status.dbBytes) : unknown,
+    status && status.dbBytes !== null ? formatBytes(status.dbBytes) : unknown,
     status ? inUseText(status) : unknown,
     idle === null ? unknown : percentText(idle),
     lag === null ? unknown : String(lag),
@@ -86,9 +86,9 @@ function sizeText(status: EtcdStatus): string | null {
   const { dbBytes, inUseBytes } = status;
   const idle = getFragmentationRatio(status);
   if (dbBytes === null) return null;
-  if (inUseBytes === null || idle === null) return bytesText(dbBytes);
-  const back = `defragmenting frees about ${bytesText(dbBytes - inUseBytes)}`;
-  return `about ${bytesText(dbBytes)}, ${percentText(1 - idle)} of it in use; ${back}`;
+  if (inUseBytes === null || idle === null) return formatBytes(dbBytes);
+  const back = `defragmenting frees about ${formatBytes(dbBytes - inUseBytes)}`;
+  return `about ${formatBytes(dbBytes)}, ${percentText(1 - idle)} of it in use; ${back}`;
 }
 
 function raftText({ raftTerm, raftIndex, raftAppliedIndex }: EtcdStatus, lag: number | null): string {
@@ -103,17 +103,17 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
 }
 
 /** Describes what is wrong with a member, and how to fix it. */
-function memberProblemDetails(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
+function memberProblemDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMemberView[]): readonly Detail[] {
   const { standing, reason, label, status, alarms, silentSince } = view;
   const hasResponded = silentSince !== null && status !== null;
-  const since = hasResponded ? `; last seen ${timeSince(silentSince, clock)} ago` : '';
+  const since = hasResponded ? `; last seen ${formatTimeSince(silentSince, clock)} ago` : '';
   const adviceOn = (alarm: string): string =>
-    alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? corruptEverywhere : alarmAdvice(alarm);
+    alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [glyph, tone] = standings[standing];
   const textDetail = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
   return [
-    ...(standing === 'not allowed' ? [textDetail(`– ${statusNotAllowed}`)] : []),
+    ...(standing === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
     ...(standing === 'healthy' || standing === 'not allowed'
       ? []
       : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
@@ -122,7 +122,7 @@ function memberProblemDetails(view: MemberView, clock: number, all: readonly Mem
   ];
 }
 
-function memberDetails(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
+function memberDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMemberView[]): readonly Detail[] {
   const { id, status, lag, peerHosts, clientHosts } = view;
   const facts: readonly (readonly [string, string | null])[] = [
     ['member id', id],
@@ -139,8 +139,8 @@ function memberDetails(view: MemberView, clock: number, all: readonly MemberView
 }
 
 /** @param ownAddress - the address of the node whose tab shows the section */
-function statusSection(members: readonly MemberView[], clock: number, own?: string): Section {
-  const toRow = (view: MemberView): SheetRow => {
+function statusSection(members: readonly EtcdMemberView[], clock: number, own?: string): Section {
+  const toRow = (view: EtcdMemberView): SheetRow => {
     const [name = '', ...others] = memberCells(view, clock);
     return {
       key: view.key,
@@ -159,7 +159,7 @@ const table = (key: string, titles: readonly string[], rows: readonly (readonly 
   rows: rows.map((cells, at) => ({ key: String(at), cells })),
 });
 
-function memberList(members: readonly MemberView[]): ReportSection {
+function memberList(members: readonly EtcdMemberView[]): ReportSection {
   return table(
     'members',
     ['MEMBER ID', 'MEMBER', 'ROLE', 'PEERS', 'CLIENTS'],
@@ -173,7 +173,7 @@ function memberList(members: readonly MemberView[]): ReportSection {
   );
 }
 
-function alarmList(cluster: ClusterState, members: readonly MemberView[]): ReportSection {
+function alarmList(cluster: ClusterState, members: readonly EtcdMemberView[]): ReportSection {
   const etcd = selectEtcd(cluster);
   const { alarms } = etcd;
   const rows = (alarms ?? []).map(({ memberId, alarm }) => [
@@ -181,7 +181,7 @@ function alarmList(cluster: ClusterState, members: readonly MemberView[]): Repor
     members.find(({ id }) => id === memberId)?.name ?? unknown,
     alarm,
   ]);
-  const advice = alarms?.map((one) => `→ ${one.alarm}: ${adviceOnAlarm(one, etcd)}`);
+  const advice = alarms?.map((one) => `→ ${one.alarm}: ${getClusterAlarmRemedy(one, etcd)}`);
   return {
     ...table('alarms', ['MEMBER ID', 'MEMBER', 'ALARM'], rows),
     none: alarms === null ? 'alarms: unknown' : 'no alarms',
@@ -199,7 +199,7 @@ function remark(cluster: ClusterState): Detail {
   const members = selectMembers(cluster);
   const leader = members.find(({ role }) => role === 'leader');
   const alarms = (etcd.alarms ?? []).map(
-    (one) => `${one.alarm} ${alarmPlace(one, members.find(({ id }) => id === one.memberId)?.name)}`,
+    (one) => `${one.alarm} ${formatAlarmTarget(one, members.find(({ id }) => id === one.memberId)?.name)}`,
   );
   const phrases = [
     leader
@@ -216,7 +216,7 @@ function remark(cluster: ClusterState): Detail {
   return { label: null, text: phrases.join(' · '), tone: isGood ? 'plain' : 'warning' };
 }
 
-function memberJson(view: MemberView, now: number): object {
+function memberJson(view: EtcdMemberView, now: number): object {
   const { id, name, address, role, standing, reason, status, silentSince, lag } = view;
   const fragmentation = status && getFragmentationRatio(status);
   return {
@@ -248,7 +248,7 @@ function etcdJson(cluster: ClusterState, now: number): object {
   const members = selectMembers(cluster);
   const findAddress = (memberId: string) => members.find(({ id }) => id === memberId)?.address ?? null;
   return {
-    cluster: lastValue(cluster.clusterName),
+    cluster: getLastValue(cluster.clusterName),
     context: cluster.context,
     etcd: {
       members: etcd.memberCount,
@@ -279,17 +279,17 @@ function defragmentAll(cluster: ClusterState): ActionRequest | string {
 }
 
 /** Builds a request to the member's node, or returns an error text if that node is unknown. */
-function at({ name, address }: MemberView, make: (address: string) => ActionRequest): ActionRequest | string {
+function at({ name, address }: EtcdMemberView, make: (address: string) => ActionRequest): ActionRequest | string {
   return address === null ? `the node of ${name} is unknown` : make(address);
 }
 
-function buildHandOverRequest(view: MemberView, cluster: ClusterState): ActionRequest | string {
+function buildHandOverRequest(view: EtcdMemberView, cluster: ClusterState): ActionRequest | string {
   if (view.role === 'leader') return at(view, (address) => ({ kind: 'forfeit leadership', address }));
   const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
   return `${view.name} is not the leader; ${leader ? `${leader.name} is` : 'the leader is unknown'}`;
 }
 
-export const etcdView: View<MemberView> & Report = {
+export const etcdView: View<EtcdMemberView> & Report = {
   title: 'etcd',
   key: 'e',
   keyName: 'etcd',
@@ -309,9 +309,9 @@ export const etcdView: View<MemberView> & Report = {
     const { notAllowed, list } = etcd;
     const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
     return [
-      `etcd of ${lastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd).text}`,
+      `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd).text}`,
       `leader: ${leader?.name ?? 'unknown'}`,
-      ...(notAllowed ? [statusNotAllowed] : []),
+      ...(notAllowed ? [etcdNotAllowedMessage] : []),
       ...(list === 'failed' ? [unreadList] : []),
     ];
   },
@@ -322,7 +322,7 @@ export const etcdView: View<MemberView> & Report = {
   json: ({ cluster, now }) => etcdJson(cluster, now),
   exitCode({ cluster }) {
     const hasStatus = selectMembers(cluster).some(({ status }) => status !== null);
-    if (lastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
+    if (getLastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
     return describeEtcd(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
   },
   actions: [
@@ -391,7 +391,7 @@ export const etcdTab: TabDefinition = {
     const { text } = describeEtcd(selectEtcd(cluster));
     const section = statusSection(members, cluster.clock, node.address);
     return {
-      summary: roleOfNode(node) === 'worker' ? `workers do not run etcd; ${text}` : text,
+      summary: getNodeRole(node) === 'worker' ? `workers do not run etcd; ${text}` : text,
       sections: [{ ...section, none: 'waiting for etcd status from a control plane' }],
       notes: [],
     };

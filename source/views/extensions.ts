@@ -1,10 +1,10 @@
-import { argumentsIn } from '../domain/extensions/edit-schematic.ts';
-import { emptySchematic } from '../domain/image-reference.ts';
-import { lastValue } from '../domain/loaded.ts';
+import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
+import { vanillaSchematicId } from '../domain/image-reference.ts';
+import { getLastValue } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { userKey } from '../domain/own-keys.ts';
-import { editsText, extensionName, type SchematicEdit } from '../domain/schematic-change.ts';
-import { counted, listed } from '../domain/words.ts';
+import { actionKeyLabel } from '../domain/own-keys.ts';
+import { describeSchematicEdits, normalizeExtensionName, type SchematicEdit } from '../domain/schematic-change.ts';
+import { formatNameList, pluralize } from '../domain/words.ts';
 import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import { selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
@@ -24,7 +24,7 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
 }
 
 const shortName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
-  kind === 'extension' ? extensionName(name) : name;
+  kind === 'extension' ? normalizeExtensionName(name) : name;
 
 export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string => `${one.kind} ${shortName(one)}`;
 
@@ -33,11 +33,11 @@ export const nodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly No
 
 /** Returns a node's extensions or kernel arguments, or null if they are unknown. */
 function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly string[] | null {
-  const read = lastValue(facts.extensions);
+  const read = getLastValue(facts.extensions);
   if (read === null) return null;
   if (kind === 'extension') return read.list.map(({ name }) => `siderolabs/${name}`);
-  if (read.contents !== undefined) return argumentsIn(read.contents);
-  return read.schematic === null || read.schematic === emptySchematic ? [] : null;
+  if (read.contents !== undefined) return listKernelArgs(read.contents);
+  return read.schematic === null || read.schematic === vanillaSchematicId ? [] : null;
 }
 
 /** Lists the installed and marked entries first, then the Image Factory's other extensions. */
@@ -67,7 +67,7 @@ const maxSingleColumns = 5;
 
 function groupNodesIntoColumns(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
   const keyOf = ({ address, facts }: NodeRecord): string => {
-    const read = lastValue(facts.extensions);
+    const read = getLastValue(facts.extensions);
     return nodes.length <= maxSingleColumns ? address : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
   };
   return [...Map.groupBy(nodes, keyOf).values()];
@@ -82,9 +82,9 @@ function installStatusCell({ kind, on, edit }: ExtensionRow, [node]: readonly No
 
 function extensionDetails({ description, on, kind, key }: ExtensionRow): readonly Detail[] {
   const versionOn = ({ facts }: NodeRecord) =>
-    lastValue(facts.extensions)?.list.find(({ name }) => extensionKey({ kind, name }) === key)?.version ?? '';
+    getLastValue(facts.extensions)?.list.find(({ name }) => extensionKey({ kind, name }) === key)?.version ?? '';
   const places = [...Map.groupBy(on, versionOn)].map(
-    ([version, nodes]) => `${listed(nodes.map(nodeName))}${version && ` (${version})`}`,
+    ([version, nodes]) => `${formatNameList(nodes.map(nodeName))}${version && ` (${version})`}`,
   );
   return [
     ...(description === '' ? [] : [{ label: 'what', text: description }]),
@@ -119,7 +119,8 @@ function buildExtensionsTable(input: Input): Section {
 function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): Detail {
   if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
   if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
-  if (edits.length > 0) return { label: null, text: `marked: ${editsText(edits)} · ↵ shows the new schematics` };
+  if (edits.length > 0)
+    return { label: null, text: `marked: ${describeSchematicEdits(edits)} · ↵ shows the new schematics` };
   const text =
     'A schematic lists the extensions and kernel arguments of an image. To change it, a node installs a new image and reboots.';
   return { label: null, text, tone: 'dim' };
@@ -141,7 +142,7 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
   getTitle: shortName,
   table: buildExtensionsTable,
   verdict: ({ nodes, cluster }) => ({
-    text: counted(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
+    text: pluralize(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
     gravity: 'plain',
   }),
   remarks: ({ own }) => [buildDraftRemark(own)],
@@ -150,8 +151,8 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
     const unread = listUnreadNodes(input).map(nodeName);
     const text =
       unread.length > 0
-        ? `Waiting for ${listed(unread)}.`
-        : `No node has an extension. Press ${userKey('add-extension', 'a')} to add one.`;
+        ? `Waiting for ${formatNameList(unread)}.`
+        : `No node has an extension. Press ${actionKeyLabel('add-extension', 'a')} to add one.`;
     return [{ label: null, text }];
   },
   actions: [],
@@ -162,8 +163,8 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
     nodes: nodesInView(input).map((node) => ({
       address: node.address,
       name: nodeName(node),
-      schematic: lastValue(node.facts.extensions)?.schematic ?? null,
-      extensions: lastValue(node.facts.extensions)?.list ?? null,
+      schematic: getLastValue(node.facts.extensions)?.schematic ?? null,
+      extensions: getLastValue(node.facts.extensions)?.list ?? null,
       kernelArguments: namesOn(node, 'argument'),
     })),
   }),

@@ -1,5 +1,5 @@
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
-import { findingKinds } from '../domain/finding-kinds.ts';
+import { findingRulesByName } from '../domain/finding-kinds.ts';
 
 const signs = {
   bad: { glyph: '✖', tone: 'bad' },
@@ -12,7 +12,7 @@ type Signed = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
 
 /** A state gets the same glyph and tone as in the live view, however severely the doctor ranks it. */
 export function getFindingStyle({ name, key, gravity }: Signed): Sign {
-  const isDegrading = key.startsWith('service:') || findingKinds[name].health === 'degraded';
+  const isDegrading = key.startsWith('service:') || findingRulesByName[name].health === 'degraded';
   return signs[gravity === 'bad' && isDegrading ? 'warning' : gravity];
 }
 

@@ -1,11 +1,11 @@
-import { bytesText } from '../domain/bytes.ts';
-import { durationText } from '../domain/duration.ts';
-import { type Failure, withoutDial } from '../domain/failure.ts';
-import { isOfTheView } from '../domain/health.ts';
-import { getLoadError, type Loaded, lastValue } from '../domain/loaded.ts';
+import { formatBytes } from '../domain/bytes.ts';
+import { formatDuration } from '../domain/duration.ts';
+import { type Failure, withoutDialPrefix } from '../domain/failure.ts';
+import { isClientSideFailure } from '../domain/health.ts';
+import { getLastValue, getLoadError, type Loaded } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
-import { isLinkUp, type Link } from '../domain/tabs/network.ts';
-import type { Two } from '../domain/tabs/processes.ts';
+import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
+import type { ReadingPair } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
@@ -23,11 +23,11 @@ export function contactText({ address, contact, facts }: NodeRecord): string | n
     return `waiting for a response since ${since}`;
   }
   // Problems that affect every node are shown once, above all of them.
-  const isOfAll = isOfTheView(contact.error);
+  const isOfAll = isClientSideFailure(contact.error);
   const hint = contact.error.hint && !isOfAll ? ` (${contact.error.hint})` : '';
-  const before = lastValue(facts.version) === null ? '' : ' · showing the last known values';
+  const before = getLastValue(facts.version) === null ? '' : ' · showing the last known values';
   const { message } = contact.error;
-  const cause = withoutDial(message, address);
+  const cause = withoutDialPrefix(message, address);
   const what = cause === message ? `${message} · since ${since}` : `not responding since ${since}: ${cause}`;
   return `${what}${before}${hint}`;
 }
@@ -87,17 +87,17 @@ export function stepOfSilence(node: NodeRecord): string | null {
 
 /** Formats bytes per second, e.g. "1.2 MB/s". */
 export const rateText = (bytes: number | null | undefined): string =>
-  bytes === null || bytes === undefined ? '–' : `${bytesText(Math.round(bytes))}/s`;
+  bytes === null || bytes === undefined ? '–' : `${formatBytes(Math.round(bytes))}/s`;
 
 /** Returns e.g. "✔ up" or "▲ lowerLayerDown". An unknown state is shown as the kernel names it. */
-export function linkStateText(link: Link): string {
+export function linkStateText(link: NetworkLink): string {
   const isUp = isLinkUp(link);
   if (isUp === null) return link.operationalState === '' ? '–' : link.operationalState;
   return isUp ? '✔ up' : `▲ ${link.operationalState === 'unknown' ? 'down' : link.operationalState}`;
 }
 
 /** Returns e.g. "2500 Mbit/s" or "25 Gbit/s", or an empty string if the link has no speed. */
-export function speedText({ speedMegabits }: Link): string {
+export function speedText({ speedMegabits }: NetworkLink): string {
   if (speedMegabits === null) return '';
   const isWhole = speedMegabits >= 10_000 && speedMegabits % 1000 === 0;
   return isWhole ? `${speedMegabits / 1000} Gbit/s` : `${speedMegabits} Mbit/s`;
@@ -107,8 +107,8 @@ export function speedText({ speedMegabits }: Link): string {
 export const shortHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
 
 /** Returns null until the part has been read twice. */
-export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>): Two<T> | null {
-  const now = lastValue(loaded);
+export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>): ReadingPair<T> | null {
+  const now = getLastValue(loaded);
   if (now === null || at === null || previous === null) return null;
   return { now, at, before: previous.value, beforeAt: previous.at };
 }
@@ -123,7 +123,7 @@ export const unknown = '–';
 /** `share` is the CPU usage of a process or container, in percent of one core. */
 export function cpuUseText(share: number | null | undefined, seconds: number | undefined): string {
   const now = share == null ? [] : [`${share.toFixed(1)} % of one core`];
-  const total = seconds === undefined ? [] : [`${durationText(seconds * 1000)} of CPU time since it started`];
+  const total = seconds === undefined ? [] : [`${formatDuration(seconds * 1000)} of CPU time since it started`];
   return [...now, ...total].join(' · ') || unknown;
 }
 
@@ -157,7 +157,7 @@ export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRe
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
   const isAway = contact.state === 'failing';
-  if (isAway && lastValue(loaded) === null) return { text: '– the node is not responding', tone: 'dim' };
+  if (isAway && getLastValue(loaded) === null) return { text: '– the node is not responding', tone: 'dim' };
   if (error === null) return { text: loaded.status === 'loading' ? '… loading' : unknown, tone: 'dim' };
   return { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
 }
@@ -168,7 +168,7 @@ export function describeLoadedValue<T>(
   node: NodeRecord,
   describe: (value: NonNullable<T>) => TonedText,
 ): TonedText {
-  const value = lastValue(loaded);
+  const value = getLastValue(loaded);
   return value === null || value === undefined ? explainMissingValue(loaded, node) : describe(value);
 }
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { convert, subsystemNames } from '../../source/commands/convert/command.ts';
 import { conversionJson } from '../../source/commands/convert/text.ts';
-import type { ConvertedFile, ShownConversion } from '../../source/domain/convert/conversion.ts';
-import { conversionLines, warningLines } from '../../source/domain/convert/lines.ts';
-import { subsystems } from '../../source/domain/convert/rules.ts';
+import type { ConversionReport, ConvertedFile } from '../../source/domain/convert/conversion.ts';
+import { conversionLines, conversionWarningLines } from '../../source/domain/convert/lines.ts';
+import { convertibleSubsystems } from '../../source/domain/convert/rules.ts';
 
 it('knows all parts by name, without loading the rules', () => {
-  expect(subsystemNames).toEqual(subsystems.map(({ name }) => name));
+  expect(subsystemNames).toEqual(convertibleSubsystems.map(({ name }) => name));
 });
 
 it('reads what is asked for', () => {
@@ -44,7 +44,7 @@ const moved = {
   change: { path: '/talos/a.yaml', before: 'secret', after: 'secret' },
 } satisfies Partial<ConvertedFile>;
 
-const shown: ShownConversion = {
+const shown: ConversionReport = {
   folder: '/talos',
   files: [
     file('a.yaml', moved),
@@ -100,7 +100,7 @@ it('does not take a folder that cannot be read for one that is converted', () =>
   expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain('no configuration could be read');
 });
 
-it.each<Partial<ShownConversion>>([
+it.each<Partial<ConversionReport>>([
   { unexamined: ['all.yaml.j2'] },
   { unread: ['ryzen: timed out'] },
   { files: [file('a.yaml')], mistakes: [{ file: 'b.yaml', line: 1, reason: 'a tab' }] },
@@ -111,13 +111,13 @@ it.each<Partial<ShownConversion>>([
 });
 
 it('warns that there is no way back, and of an older talosctl', () => {
-  expect(warningLines(shown)).toEqual([
+  expect(conversionWarningLines(shown)).toEqual([
     '! A machine with its new configuration cannot go back to Talos 1.13: it would never respond again, not even in maintenance mode.',
     '! ../.mise.toml:3 names Talos 1.13: a talosctl of that version does not know the new documents.',
   ]);
   const [first] = shown.files;
   const known = { ...shown, others: [], files: first ? [{ ...first, moves: first.moves.slice(0, 1) }] : [] };
-  expect(warningLines(known)).toEqual([expect.stringContaining('cannot go back to Talos 1.11')]);
+  expect(conversionWarningLines(known)).toEqual([expect.stringContaining('cannot go back to Talos 1.11')]);
 });
 
 it('has no file as JSON', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadConfig, loadPracticeKeyBindings } from '../../source/config/load.ts';
 import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from '../../source/config/own-keys.ts';
-import { withOwnKeys } from '../../source/domain/own-keys.ts';
+import { withCustomKeys } from '../../source/domain/own-keys.ts';
 import { bindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 
@@ -18,8 +18,8 @@ async function placesWith(keys: object) {
 const standard = Object.fromEntries(
   rebindableActionNames.map((name) => {
     const probe = '\u0000';
-    const at = withOwnKeys(bindings, { [name]: probe }).findIndex(({ keys }) => keys.includes(probe));
-    const changed = withOwnKeys(bindings, { [name]: probe })[at]?.keys.indexOf(probe) ?? -1;
+    const at = withCustomKeys(bindings, { [name]: probe }).findIndex(({ keys }) => keys.includes(probe));
+    const changed = withCustomKeys(bindings, { [name]: probe })[at]?.keys.indexOf(probe) ?? -1;
     return [name, bindings[at]?.keys[changed] ?? ''];
   }),
 );
@@ -57,13 +57,15 @@ describe('own keys', () => {
     const own = { 'log-pane': 'o', sort: 'O' };
     expect(listCustomKeyErrors(own)).toEqual([]);
     const keysOf = (name: string) =>
-      withOwnKeys(bindings, own).flatMap((row) => (row.name === name && row.focus.includes('table') ? row.keys : []));
+      withCustomKeys(bindings, own).flatMap((row) =>
+        row.name === name && row.focus.includes('table') ? row.keys : [],
+      );
     expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
   });
 
   it('may be the standard ones', () => {
     expect(listCustomKeyErrors(standard)).toEqual([]);
-    expect(withOwnKeys(bindings, standard)).toEqual(bindings);
+    expect(withCustomKeys(bindings, standard)).toEqual(bindings);
   });
 
   it('never take away Escape, Ctrl+C and Ctrl+Z', () => {
@@ -71,7 +73,7 @@ describe('own keys', () => {
       for (const name of rebindableActionNames) expect(listCustomKeyErrors({ [name]: key })).toHaveLength(1);
     }
     const own = Object.fromEntries(rebindableActionNames.map((name, at) => [name, `alt+${at}`]));
-    const left = withOwnKeys(bindings, own);
+    const left = withCustomKeys(bindings, own);
     for (const [at, { keys }] of bindings.entries()) {
       for (const key of keys.filter((one) => /^(escape|ctrl\+[cz])$/.test(one))) {
         expect(left[at]?.keys).toContain(key);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isAddress, isAlike, toCanonicalHost } from '../../source/domain/address.ts';
+import { isIpAddress, isSameHostName, toCanonicalHost } from '../../source/domain/address.ts';
 
 it.each([
   ['192.168.1.101', '192.168.1.101'],
@@ -17,7 +17,7 @@ it.each([
 });
 
 it('tells addresses from names', () => {
-  expect(['10.0.0.1', 'fd00::1', 'cp1.lan', '10.cluster.local'].map(isAddress)).toEqual([true, true, false, false]);
+  expect(['10.0.0.1', 'fd00::1', 'cp1.lan', '10.cluster.local'].map(isIpAddress)).toEqual([true, true, false, false]);
 });
 
 it.each([
@@ -29,5 +29,5 @@ it.each([
   ['10.0.0', '10.0.0.1', false],
   ['', 'lab-4', false],
 ])('may %s and %s be one machine? %s', (one, other, expected) => {
-  expect(isAlike(one, other)).toBe(expected);
+  expect(isSameHostName(one, other)).toBe(expected);
 });

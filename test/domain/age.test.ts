@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bootTime, certificateText, lateness, uptime } from '../../source/domain/age.ts';
+import { describeCertificateExpiry, formatStaleAge, formatUptime, parseBootTime } from '../../source/domain/age.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');
 const minute = 60_000;
@@ -23,11 +23,11 @@ describe('how late data is', () => {
     [400 * day, '400 d'],
     [-5 * minute, null],
   ])('after %i ms is %s', (age, text) => {
-    expect(lateness(now - age, now)).toBe(text);
+    expect(formatStaleAge(now - age, now)).toBe(text);
   });
 
   it('is nothing for what never came', () => {
-    expect(lateness(null, now)).toBeNull();
+    expect(formatStaleAge(null, now)).toBeNull();
   });
 });
 
@@ -46,7 +46,7 @@ describe('how long a machine has been up', () => {
     [-minute - 1, null],
     [-2 * hour, null],
   ])('after %i ms is %s', (up, text) => {
-    expect(uptime(now - up, now)).toBe(text);
+    expect(formatUptime(now - up, now)).toBe(text);
   });
 
   it.each([
@@ -55,11 +55,11 @@ describe('how long a machine has been up', () => {
     ['soon', null],
     [null, null],
   ])('of the boot marker %s', (marker, at) => {
-    expect(bootTime(marker)).toBe(at);
+    expect(parseBootTime(marker)).toBe(at);
   });
 
   it('is nothing without a marker', () => {
-    expect(uptime(null, now)).toBeNull();
+    expect(formatUptime(null, now)).toBeNull();
   });
 });
 
@@ -75,10 +75,10 @@ describe('the end of the certificate', () => {
     [0, 'certificate has expired'],
     [-90 * day, 'certificate has expired'],
   ])('in %d ms', (left, text) => {
-    expect(certificateText(now + left, now)).toBe(text);
+    expect(describeCertificateExpiry(now + left, now)).toBe(text);
   });
 
   it('that cannot be told is not told', () => {
-    expect(certificateText(null, now)).toBeNull();
+    expect(describeCertificateExpiry(null, now)).toBeNull();
   });
 });

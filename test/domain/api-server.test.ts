@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type ApiServerReadings, apiServerProblem } from '../../source/domain/health/judge-api-server.ts';
+import { type ApiServerReadings, detectApiServerProblem } from '../../source/domain/health/judge-api-server.ts';
 import type { ApiServerProblem } from '../../source/domain/node.ts';
 import type { Container, StaticPod } from '../../source/domain/tabs/containers.ts';
 import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
@@ -32,7 +32,7 @@ function problemOf(readings: Partial<ApiServerReadings>, now: number, kubeletAge
     changedAt: now - kubeletAgeMs,
   } as const;
   const node = makeNode(first, { services: [kubelet] });
-  return apiServerProblem(node, { containers: null, pods: null, failing: null, ...readings }, now);
+  return detectApiServerProblem(node, { containers: null, pods: null, failing: null, ...readings }, now);
 }
 
 const server = (hash: string, status: string): Container => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type AddressHints, nearness, rankAddresses } from '../../source/domain/choose-address.ts';
+import { type AddressHints, getAddressProximity, rankAddresses } from '../../source/domain/choose-address.ts';
 
 const noHints: AddressHints = { shared: new Set(), etcdHosts: new Set(), near: [] };
 const [virtual, own, storage] = ['192.168.1.100', '192.168.1.102', '10.9.0.2'];
@@ -28,5 +28,5 @@ it.each([
   ['fd00::1', '192.168.1.1', 0],
   ['ryzen.lan', '192.168.1.1', 0],
 ])('%s and %s are %i near', (a, b, expected) => {
-  expect(nearness(a, b)).toBe(expected);
+  expect(getAddressProximity(a, b)).toBe(expected);
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { setCommandLines } from '../../source/domain/command-line.ts';
+import { setCommandFormatters } from '../../source/domain/command-line.ts';
 
 const root = path.join(import.meta.dirname, '../../source');
 const sources = readdirSync(root, { recursive: true, encoding: 'utf8' })
@@ -47,7 +47,7 @@ it('no text offers a command without its cluster', () => {
 it('no command is made while its module loads, when no cluster is open', async () => {
   const made: string[] = [];
   const note = (words: readonly string[]): string => String(made.push(words.join(' ')));
-  setCommandLines({ talosctl: note, talosTui: note, kubectl: note });
+  setCommandFormatters({ talosctl: note, talosTui: note, kubectl: note });
   const users = sources.filter(({ code }) => code.includes('/command-line.ts'));
   await Promise.all(users.map(({ file }) => import(path.join(root, file))));
   expect(users.length).toBeGreaterThan(0);

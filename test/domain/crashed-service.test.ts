@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { placeOfService } from '../../source/domain/doctor/services.ts';
-import { hasServiceFailed, serviceReason } from '../../source/domain/health.ts';
-import type { Service } from '../../source/domain/node.ts';
+import { getServiceFindingLink } from '../../source/domain/doctor/services.ts';
+import { describeServiceProblem, hasServiceFailed } from '../../source/domain/health.ts';
+import type { TalosService } from '../../source/domain/node.ts';
 
-const waiting = (message: string): Service => ({
+const waiting = (message: string): TalosService => ({
   id: 'kubelet',
   state: 'Waiting',
   health: 'Fail',
@@ -17,12 +17,12 @@ it.each([
   'Error running Containerd(kubelet), going to restart until it succeeds: task "kubelet" failed: exit code 1',
 ])('a service that waits for its restart has failed, and its log says why: %s', (message) => {
   expect(hasServiceFailed(waiting(message))).toBe(true);
-  expect(serviceReason(waiting(message))).toBe('kubelet failed: exit code 1');
-  expect(placeOfService(waiting(message))).toEqual({ log: 'kubelet' });
+  expect(describeServiceProblem(waiting(message))).toBe('kubelet failed: exit code 1');
+  expect(getServiceFindingLink(waiting(message))).toEqual({ log: 'kubelet' });
 });
 
 it('a service that waits for another has not failed', () => {
   const service = waiting('Waiting for service "cri" to be "up"');
   expect(hasServiceFailed(service)).toBe(false);
-  expect(placeOfService(service)).toEqual({ tab: 'services' });
+  expect(getServiceFindingLink(service)).toEqual({ tab: 'services' });
 });

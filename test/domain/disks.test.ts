@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
+  buildDiskViews,
   type Disk,
   type DiskReadings,
-  isTroubled,
+  getUnpartitionedBytes,
+  hasVolumeProblem,
   type Partition,
-  unpartitioned,
   type VolumeStatus,
-  viewDisks,
 } from '../../source/domain/disks.ts';
 import { listFileSystems } from '../../source/domain/file-systems.ts';
 
@@ -24,7 +24,7 @@ const volume = (name: string, changes: Partial<VolumeStatus> = {}): VolumeStatus
 });
 
 const view = (changes: Partial<DiskReadings>) =>
-  viewDisks({
+  buildDiskViews({
     ...{ disks: [], systemDisk: null, partitions: null, volumes: null, fileSystems: null },
     ...changes,
   });
@@ -70,13 +70,13 @@ describe('disks', () => {
       ],
       ['sdb', false, [['/dev/sdb', null, null]]],
     ]);
-    expect(shown.map(unpartitioned)).toEqual([2e9, null]);
+    expect(shown.map(getUnpartitionedBytes)).toEqual([2e9, null]);
   });
 
   it('are told where nothing else is', () => {
     const [one] = view({ disks: [disk('sda', null)] });
     expect(one).toMatchObject({ isSystem: false, volumes: null });
-    expect(one && unpartitioned(one)).toBeNull();
+    expect(one && getUnpartitionedBytes(one)).toBeNull();
   });
 });
 
@@ -88,5 +88,5 @@ it.each([
   [volume('IMAGECACHE-DISK', { phase: 'failed' }), true],
   [volume('u-data', { error: 'no disk matches' }), true],
 ])('%# a volume is not as it should be, or is', (one, is) => {
-  expect(isTroubled(one)).toBe(is);
+  expect(hasVolumeProblem(one)).toBe(is);
 });

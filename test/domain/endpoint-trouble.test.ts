@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explainEndpointFailure, failureBehind } from '../../source/domain/endpoint-trouble.ts';
+import { attributeNodeFailure, explainEndpointFailure } from '../../source/domain/endpoint-trouble.ts';
 import type { Failure } from '../../source/domain/failure.ts';
 import type { NodeSource } from '../../source/domain/node.ts';
 
@@ -44,7 +44,7 @@ describe('when no endpoint can be used', () => {
     const trouble = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
     const state = { trouble, endpoints: ['10.0.0.9:50000'] };
     const expected = isUnknown ? { ...trouble, kind: 'endpoint' } : refused;
-    expect(failureBehind(state, { address, sources: [source] }, refused)).toEqual(expected);
-    expect(failureBehind({ ...state, trouble: null }, { address, sources: [source] }, refused)).toBe(refused);
+    expect(attributeNodeFailure(state, { address, sources: [source] }, refused)).toEqual(expected);
+    expect(attributeNodeFailure({ ...state, trouble: null }, { address, sources: [source] }, refused)).toBe(refused);
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdMember, summarizeEtcd } from '../../source/domain/etcd.ts';
-import { getFragmentationRatio, memberViews, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
-import { alarmAdvice, describeEtcd } from '../../source/domain/etcd-words.ts';
-import { type Loaded, loading } from '../../source/domain/loaded.ts';
-import { type NodeRecord, newNode } from '../../source/domain/node.ts';
+import { buildMemberViews, getFragmentationRatio, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
+import { describeEtcd, getAlarmRemedy } from '../../source/domain/etcd-words.ts';
+import { type Loaded, loadingState } from '../../source/domain/loaded.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import { homelabNodes } from '../helpers/cluster.ts';
 import {
   denied,
@@ -23,7 +23,7 @@ type Name = Parameters<typeof silentMember>[0];
 const silentNode = (name: Name): NodeRecord => silentMember(name, 60_000);
 
 const views = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]> = ok(homelabMembers)) =>
-  memberViews(nodes, listed, summarizeEtcd(nodes, listed));
+  buildMemberViews(nodes, listed, summarizeEtcd(nodes, listed));
 const words = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]> = ok(homelabMembers)) =>
   describeEtcd(summarizeEtcd(nodes, listed));
 
@@ -75,7 +75,7 @@ describe('the members of etcd', () => {
   });
 
   it('are being asked at first', () => {
-    const nodes = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, etcdStatus: loading } }));
+    const nodes = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, etcdStatus: loadingState } }));
     expect(views(nodes).map(({ standing }) => standing)).toEqual(Array(3).fill('reading'));
     expect(words(nodes).text).toBe('waiting for the control planes');
   });
@@ -114,8 +114,8 @@ describe('the members of etcd', () => {
   });
 
   it('are not workers, and not nodes of which nothing is known', () => {
-    const worker = makeNode('10.0.0.9', { machineType: 'worker', etcdMemberId: null, etcdStatus: loading });
-    expect(views([...homelabNodes, worker, newNode('10.0.0.10', ['talosconfig'])])).toHaveLength(3);
+    const worker = makeNode('10.0.0.9', { machineType: 'worker', etcdMemberId: null, etcdStatus: loadingState });
+    expect(views([...homelabNodes, worker, createNodeRecord('10.0.0.10', ['talosconfig'])])).toHaveLength(3);
   });
 
   it('are one under two names of one machine', () => {
@@ -183,7 +183,7 @@ describe('how etcd stands, in words', () => {
   const learner = ok(homelabMembers.map((one) => ({ ...one, learner: one.hostname === 'm1mac' })));
   const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
   const unheard = (name: 'intel' | 'm1mac') =>
-    homelabNode(name, { machineStatus: loading }, { contact: failingContact(2) });
+    homelabNode(name, { machineStatus: loadingState }, { contact: failingContact(2) });
   it.each([
     ['well', words(homelabNodes), '3 of 3 members healthy, can lose 1', 'fine'],
     [
@@ -217,12 +217,12 @@ describe('how etcd stands, in words', () => {
       'warning',
     ],
     ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'not known'],
-    ['nobody', words([], loading), 'unknown', 'not known'],
+    ['nobody', words([], loadingState), 'unknown', 'not known'],
   ] as const)('%s', (_, reported, text, gravity) => {
     expect(reported).toEqual({ text, gravity });
   });
 
   it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('what to do about %s', (alarm) => {
-    expect(alarmAdvice(alarm)).toMatch(/\.$/);
+    expect(getAlarmRemedy(alarm)).toMatch(/\.$/);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findEtcdMemberId, summarizeEtcd } from '../../source/domain/etcd.ts';
-import { loading } from '../../source/domain/loaded.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
 import type { EtcdStatus } from '../../source/domain/node.ts';
 import {
   denied,
@@ -51,14 +51,14 @@ describe('the condition of an etcd member', () => {
   });
 
   it('is not judged before its node has been asked', () => {
-    const fresh = homelabNode('m1mac', { etcdStatus: loading });
+    const fresh = homelabNode('m1mac', { etcdStatus: loadingState });
     expect(summarizeEtcd([...others, fresh], ok(homelabMembers))).toMatchObject({
       members: null,
       memberCount: 3,
     });
-    const once = homelabNode('m1mac', { etcdStatus: loading }, { contact: failingContact(1) });
+    const once = homelabNode('m1mac', { etcdStatus: loadingState }, { contact: failingContact(1) });
     expect(summarizeEtcd([...others, once], ok(homelabMembers)).quorum).toBeNull();
-    const silent = homelabNode('m1mac', { etcdStatus: loading }, { contact: failingContact(2) });
+    const silent = homelabNode('m1mac', { etcdStatus: loadingState }, { contact: failingContact(2) });
     expect(conditionOf([...others, silent], 'm1mac')).toMatchObject({ healthy: false });
   });
 
@@ -114,14 +114,14 @@ describe('etcd as a whole', () => {
   });
 
   it('can be told from the statuses where the member list may not be read', () => {
-    const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel')], loading);
+    const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel')], loadingState);
     expect(etcd).toMatchObject({ memberCount: 2, healthyVoters: 2, leaderId: memberId('ryzen') });
     expect(etcd.members?.map(({ name }) => name)).toEqual(['ryzen', 'intel']);
   });
 
   it('is not made smaller by a member that cannot be asked while there is no list', () => {
-    const away = homelabNode('m1mac', { etcdStatus: loading }, { contact: failingContact(2) });
-    const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel'), away], loading);
+    const away = homelabNode('m1mac', { etcdStatus: loadingState }, { contact: failingContact(2) });
+    const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel'), away], loadingState);
     expect(etcd).toMatchObject({ memberCount: null, quorum: null, leaderId: memberId('ryzen') });
   });
 
@@ -134,11 +134,11 @@ describe('etcd as a whole', () => {
     expect(listOf([node], ok(homelabMembers))).toBe('read');
     expect(listOf([node], stale)).toBe('read');
     expect(listOf([node], denied)).toBe('failed');
-    expect(listOf([node], loading)).toBe('loading');
-    expect(listOf([makeNode('a', { machineType: loading })], loading)).toBe('loading');
-    expect(listOf([homelabNode('ryzen', {}, { contact: failingContact(1) })], loading)).toBe('loading');
-    expect(listOf([homelabNode('ryzen', {}, { contact: failingContact(2) })], loading)).toBe('failed');
-    expect(listOf([makeNode('w', { machineType: 'worker' })], loading)).toBe('failed');
+    expect(listOf([node], loadingState)).toBe('loading');
+    expect(listOf([makeNode('a', { machineType: loadingState })], loadingState)).toBe('loading');
+    expect(listOf([homelabNode('ryzen', {}, { contact: failingContact(1) })], loadingState)).toBe('loading');
+    expect(listOf([homelabNode('ryzen', {}, { contact: failingContact(2) })], loadingState)).toBe('failed');
+    expect(listOf([makeNode('w', { machineType: 'worker' })], loadingState)).toBe('failed');
   });
 
   it('counts an alarm once, however many members report it', () => {
@@ -149,7 +149,7 @@ describe('etcd as a whole', () => {
 
   it('does not count two names of one machine as two members where there is no list', () => {
     const second = { ...homelabNode('ryzen'), address: 'ryzen.lan' };
-    expect(summarizeEtcd([homelabNode('ryzen'), second], loading)).toMatchObject({
+    expect(summarizeEtcd([homelabNode('ryzen'), second], loadingState)).toMatchObject({
       memberCount: 1,
       healthyVoters: 1,
       quorum: { needed: 1 },
@@ -159,7 +159,7 @@ describe('etcd as a whole', () => {
   it('says why it cannot be read', () => {
     const error = { kind: 'unavailable', message: 'failed to create etcd client', hint: null } as const;
     const node = makeNode('a', { etcdStatus: { status: 'failed', at: readAt, error } });
-    expect(summarizeEtcd([node], loading)).toMatchObject({ members: null, error });
+    expect(summarizeEtcd([node], loadingState)).toMatchObject({ members: null, error });
   });
 });
 
@@ -209,7 +209,7 @@ describe('the leader', () => {
 
 describe('the member of a node', () => {
   it('is what the node says, else the one with its name or address', () => {
-    const silent = { etcdMemberId: loading, etcdStatus: loading, hostname: loading } as const;
+    const silent = { etcdMemberId: loadingState, etcdStatus: loadingState, hostname: loadingState } as const;
     expect(findEtcdMemberId(homelabNode('intel'), null)).toBe(memberId('intel'));
     expect(findEtcdMemberId(makeNode('192.168.1.102', silent), homelabMembers)).toBe(memberId('intel'));
     expect(findEtcdMemberId(makeNode('10.0.0.9', { ...silent, hostname: 'm1mac' }), homelabMembers)).toBe(

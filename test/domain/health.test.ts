@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { withClocks } from '../../source/domain/clocks.ts';
+import { withClockSkew } from '../../source/domain/clocks.ts';
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
 import { assessCluster, assessEtcd } from '../../source/domain/health/cluster.ts';
-import { assessNode, countServices, formatLastEvent, worst } from '../../source/domain/health.ts';
-import { loading } from '../../source/domain/loaded.ts';
-import { type NodeRecord, unasked } from '../../source/domain/node.ts';
+import { assessNode, countServices, formatLastEvent, getWorstHealth } from '../../source/domain/health.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import { initialContact, type NodeRecord } from '../../source/domain/node.ts';
 import {
   denied,
   etcdStatusOf,
@@ -27,7 +27,7 @@ describe('row 6a: a clock that is off', () => {
     const nodes = minutesAhead.map((minutes, index) =>
       makeNode(`10.0.0.${index + 1}`, { cpu: { ...sample, writtenAt: readAt + minutes * 60_000 } }),
     );
-    const { byId, ids } = withClocks({
+    const { byId, ids } = withClockSkew({
       ids: nodes.map(({ address }) => address),
       byId: Object.fromEntries(nodes.map((node) => [node.address, node])),
     });
@@ -64,12 +64,12 @@ describe('the health of a node', () => {
   });
 
   it('2: is unknown until its services are read, too', () => {
-    const node = makeNode('a', { services: loading });
+    const node = makeNode('a', { services: loadingState });
     expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['still loading'] });
   });
 
   it('2: what nothing was read of is unknown', () => {
-    const node = makeNode('a', { machineStatus: loading }, { contact: unasked });
+    const node = makeNode('a', { machineStatus: loadingState }, { contact: initialContact });
     expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['no response yet'] });
   });
 
@@ -149,7 +149,9 @@ describe('the health of a node', () => {
   });
 
   it('9: a node that is not in Kubernetes, or no etcd member, misses nothing', () => {
-    expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loading }))).toEqual(healthy);
+    expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loadingState }))).toEqual(
+      healthy,
+    );
   });
 });
 
@@ -237,7 +239,7 @@ describe('the health of the cluster', () => {
 
   it('15a: it has one if a member sees a leader, though the others cannot be reached', () => {
     const lost = { contact: failingContact(2) };
-    const unheard = { machineStatus: loading };
+    const unheard = { machineStatus: loadingState };
     const others = [homelabNode('intel', unheard, lost), homelabNode('m1mac', unheard, lost)];
     const etcd = etcdOf([three[0], ...others] as typeof three);
     expect(etcd).toMatchObject({ healthyVoters: 1, quorum: { needed: 2, held: true, tolerates: 0 } });
@@ -266,16 +268,16 @@ describe('the health of the cluster', () => {
   });
 
   it('17: unknown while a control plane may still tell of etcd', () => {
-    const early = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: loading })];
+    const early = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: loadingState })];
     const nodes = early.map((node) => ({ name: node.address, verdict: assessNode(node) }));
-    expect(assessCluster(nodes, summarizeEtcd(early, loading)).health).toBe('unknown');
-    const workers = [makeNode('w', { machineType: 'worker', etcdMemberId: null, etcdStatus: loading })];
-    expect(assessEtcd(summarizeEtcd(workers, loading))).toEqual(healthy);
+    expect(assessCluster(nodes, summarizeEtcd(early, loadingState)).health).toBe('unknown');
+    const workers = [makeNode('w', { machineType: 'worker', etcdMemberId: null, etcdStatus: loadingState })];
+    expect(assessEtcd(summarizeEtcd(workers, loadingState))).toEqual(healthy);
   });
 
   it('17: unknown while no node has said anything', () => {
     const nodes = [{ name: 'a', verdict: { health: 'unknown', reasons: ['no response yet'] } }] as const;
-    expect(assessCluster(nodes, summarizeEtcd([], loading)).health).toBe('unknown');
+    expect(assessCluster(nodes, summarizeEtcd([], loadingState)).health).toBe('unknown');
   });
 });
 
@@ -287,7 +289,7 @@ describe('the worst', () => {
     [['unknown', 'degraded'], 'degraded'],
     [['degraded', 'unhealthy', 'healthy'], 'unhealthy'],
   ] as const)('of %j is %s', (healths, expected) => {
-    expect(worst(healths)).toBe(expected);
+    expect(getWorstHealth(healths)).toBe(expected);
   });
 });
 

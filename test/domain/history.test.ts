@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type AuditLine, changesIn, placeChanges } from '../../source/domain/history.ts';
+import { type AuditLine, listPastChanges, mapChangesToNodes } from '../../source/domain/history.ts';
 import { getNodeIdentity } from '../../source/domain/machine.ts';
 import { pastChange } from '../helpers/history.ts';
 import { homelabNode } from '../helpers/nodes.ts';
@@ -66,7 +66,7 @@ describe('the cluster of a line', () => {
     outcome: 'begun',
   });
   const timesOf = (lines: readonly AuditLine[], clusterKey: string | null = 'own') =>
-    changesIn(lines, { clusterKey, names: ['admin@homelab', 'homelab'] }).map(({ at }) => at);
+    listPastChanges(lines, { clusterKey, names: ['admin@homelab', 'homelab'] }).map(({ at }) => at);
 
   it('is known by its key, whatever the context is called', () => {
     expect(timesOf([line(1, 'homelab', 'other'), line(2, 'renamed', 'own')])).toEqual([2]);
@@ -86,7 +86,7 @@ describe('the machine of a change', () => {
     homelabNode('intel', { identity: 'id-intel' }),
   ];
   const placed = (node: string, more: Partial<AuditLine>) =>
-    placeChanges([pastChange(1, node, 'reboot', more)], [ryzen, intel]);
+    mapChangesToNodes([pastChange(1, node, 'reboot', more)], [ryzen, intel]);
 
   it('is found by its id after two machines have swapped addresses', () => {
     const [change] = placed(intel.address, { machine: getNodeIdentity(ryzen) ?? '' });

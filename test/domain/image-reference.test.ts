@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  emptySchematic,
   formatImage,
   getFactoryLocation,
   parseImage,
   parseInstallerName,
+  vanillaSchematicId,
 } from '../../source/domain/image-reference.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;
@@ -78,9 +78,9 @@ describe('installerOf', () => {
     ['factory.talos.dev/digital-ocean-installer/ID:v1.13.9', 'digital-ocean-installer', 'digital-ocean', false],
     ['harbor.lan:8443/talos/aws-installer-secureboot/ID:v1', 'aws-installer-secureboot', 'aws', true],
   ])('%s is of a factory', (text, name, platform, secureBoot) => {
-    const reference = parsed(text.replace('ID', emptySchematic));
+    const reference = parsed(text.replace('ID', vanillaSchematicId));
     expect(parseInstallerName(reference)).toEqual({
-      schematic: emptySchematic,
+      schematic: vanillaSchematicId,
       name,
       platform,
       secureBoot,
@@ -98,7 +98,7 @@ describe('installerOf', () => {
   it.each([
     'registry.lan/team/installer:v1.9.5',
     'ghcr.io/siderolabs/imager:v1.9.5',
-    `factory.talos.dev/metal/${emptySchematic}:v1.9.5`,
+    `factory.talos.dev/metal/${vanillaSchematicId}:v1.9.5`,
     'factory.talos.dev/metal-installer/1234:v1.9.5',
   ])('%s tells nothing', (text) => {
     expect(parseInstallerName(parsed(text))).toBeNull();
@@ -106,8 +106,8 @@ describe('installerOf', () => {
 
   it('knows where the images of a factory lie', () => {
     const place = (text: string) => getFactoryLocation(parsed(text));
-    expect(place(`factory.talos.dev/metal-installer/${emptySchematic}:v1`)).toBe('factory.talos.dev');
-    expect(place(`harbor.lan:8443/a/b/installer/${emptySchematic}`)).toBe('harbor.lan:8443/a/b');
-    expect(place(`installer/${emptySchematic}`)).toBe('');
+    expect(place(`factory.talos.dev/metal-installer/${vanillaSchematicId}:v1`)).toBe('factory.talos.dev');
+    expect(place(`harbor.lan:8443/a/b/installer/${vanillaSchematicId}`)).toBe('harbor.lan:8443/a/b');
+    expect(place(`installer/${vanillaSchematicId}`)).toBe('');
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { explainIncompleteList, explainUncertainList } from '../../source/domain/incomplete-list.ts';
-import { loading } from '../../source/domain/loaded.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
 import { failingContact, homelabNode, makeNode, ok } from '../helpers/nodes.ts';
 
 const ryzen = makeNode('192.168.1.101', { identity: 'identity-ryzen' });
@@ -13,15 +13,17 @@ const listed = {
 } as const;
 
 it('interrupts no screen if discovery is off, but does if it lacks a node that responds', () => {
-  expect(explainIncompleteList([ryzen], ok([]), loading)).toBeNull();
-  expect(explainUncertainList([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
-  expect(explainIncompleteList([ryzen, worker], ok([listed]), loading)).toBe('Talos discovery does not list worker-1');
+  expect(explainIncompleteList([ryzen], ok([]), loadingState)).toBeNull();
+  expect(explainUncertainList([ryzen], ok([]), loadingState)).toBe('Talos discovery lists no members');
+  expect(explainIncompleteList([ryzen, worker], ok([listed]), loadingState)).toBe(
+    'Talos discovery does not list worker-1',
+  );
 });
 
 it('is silent where all are listed, before the list was read, and for nodes that the user chose', () => {
-  expect(explainIncompleteList([ryzen], ok([listed]), loading)).toBeNull();
-  expect(explainIncompleteList([homelabNode('ryzen')], loading, loading)).toBeNull();
-  expect(explainIncompleteList([{ ...ryzen, sources: ['configuration'] }], ok([]), loading)).toBeNull();
+  expect(explainIncompleteList([ryzen], ok([listed]), loadingState)).toBeNull();
+  expect(explainIncompleteList([homelabNode('ryzen')], loadingState, loadingState)).toBeNull();
+  expect(explainIncompleteList([{ ...ryzen, sources: ['configuration'] }], ok([]), loadingState)).toBeNull();
 });
 
 it('goes by the Kubernetes nodes where they were read', () => {
@@ -39,7 +41,7 @@ it('cannot exclude workers where none is listed and Kubernetes cannot be asked',
   expect(explainIncompleteList([ryzen], ok([listed]), failed)).toBeNull();
   expect(explainUncertainList([ryzen], ok([listed]), failed)).toBe(reason);
   expect(explainUncertainList([ryzen], failed, failed)).toMatch(/^neither the Talos members nor/);
-  expect(explainUncertainList([ryzen], ok([listed]), loading)).toBeNull();
+  expect(explainUncertainList([ryzen], ok([listed]), loadingState)).toBeNull();
   // A wrong endpoint or an expired certificate is news enough.
   expect(explainUncertainList([{ ...ryzen, contact: failingContact(3) }], failed, failed)).toBeNull();
   const known = makeNode('192.168.1.110', { identity: 'identity-worker', machineType: 'worker' });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../source/domain/history.ts';
 import { inferInstallations, predictNextBoot } from '../../source/domain/installations.ts';
-import { bootedAt } from '../../source/domain/on-the-way.ts';
-import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import { getBootTime } from '../../source/domain/on-the-way.ts';
+import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
@@ -16,7 +16,7 @@ import { makeInput, readSurvey } from '../helpers/plans.ts';
 const address = addresses.intel;
 const [older, running, newer] = ['v1.13.0', 'v1.13.1', 'v1.13.3'];
 /** So many minutes after the node's current boot. */
-const at = (minutes: number): number => (bootedAt(homelabNode('intel')) ?? 0) + minutes * 60_000;
+const at = (minutes: number): number => (getBootTime(homelabNode('intel')) ?? 0) + minutes * 60_000;
 const upgrade = (minutes: number, version: string, end = succeeded) =>
   pastChange(at(minutes), address, `upgrade --image factory.talos.dev/metal-installer/b8e8:${version}`, end);
 const rollback = (minutes: number) => pastChange(at(minutes), address, 'rollback', succeeded);
@@ -54,7 +54,7 @@ function inputWith(defaultVersion: string | null, ...changes: readonly PastChang
   return { ...input, survey: { ...input.survey, past: { changes, boots: {} } } };
 }
 const planOf = (task: PowerTask, input: PlanInput) =>
-  makePowerPlan(input, { task, addresses: [address], overrides: [] });
+  buildPowerPlan(input, { task, addresses: [address], overrides: [] });
 const said = ({ checks }: { readonly checks: readonly { readonly findings: readonly Finding[] }[] }) =>
   checks.flatMap(({ findings }) => findings.map(({ status, reason }) => `${status}: ${reason}`));
 const reboot = { kind: 'reboot', mode: 'default', drain: true } as const;

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { mergeInventory, type Nodes } from '../../source/domain/inventory.ts';
-import type { Member } from '../../source/domain/kubernetes-nodes.ts';
-import { loading } from '../../source/domain/loaded.ts';
-import { type NodeRecord, newNode } from '../../source/domain/node.ts';
+import { mergeInventory, type NodeInventory } from '../../source/domain/inventory.ts';
+import type { DiscoveryMember } from '../../source/domain/kubernetes-nodes.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import { failingContact, homelabMembers, homelabNode, makeNode } from '../helpers/nodes.ts';
 
-function member(hostname: string, address: string, role: Member['role'] = 'controlplane'): Member {
+function member(hostname: string, address: string, role: DiscoveryMember['role'] = 'controlplane'): DiscoveryMember {
   return { nodeId: `identity-${hostname}`, hostname, role, addresses: [address] };
 }
 
 const members = [member('ryzen', '192.168.1.101'), member('intel', '192.168.1.102'), member('m1mac', '192.168.1.103')];
 
-function nodesOf(...records: readonly NodeRecord[]): Nodes {
+function nodesOf(...records: readonly NodeRecord[]): NodeInventory {
   return {
     ids: records.map(({ address }) => address),
     byId: Object.fromEntries(records.map((record) => [record.address, record])),
   };
 }
 
-const summary = ({ ids, byId }: Nodes) => ids.map((id) => `${id} ${byId[id]?.sources.join('+')}`);
+const summary = ({ ids, byId }: NodeInventory) => ids.map((id) => `${id} ${byId[id]?.sources.join('+')}`);
 
 describe('the inventory', () => {
   it('adds the members that the talosconfig does not name, control planes first, then by name', () => {
@@ -111,7 +111,7 @@ describe('the inventory', () => {
   });
 
   it('keeps an endpoint that is a member', () => {
-    const endpoint = makeNode('192.168.1.101', { identity: loading }, { sources: ['endpoint'] });
+    const endpoint = makeNode('192.168.1.101', { identity: loadingState }, { sources: ['endpoint'] });
     const merged = mergeInventory(nodesOf(endpoint), { members, etcdMembers: null }, false);
     expect(summary(merged)[0]).toBe('192.168.1.101 endpoint+members');
   });
@@ -143,7 +143,7 @@ describe('the inventory', () => {
 
   it('has the one node of a cluster of one once, whoever names it', () => {
     const lists = { members: members.slice(0, 1), etcdMembers: homelabMembers.slice(0, 1) };
-    const merged = mergeInventory(nodesOf(newNode('192.168.1.101', ['endpoint'])), lists, false);
+    const merged = mergeInventory(nodesOf(createNodeRecord('192.168.1.101', ['endpoint'])), lists, false);
     expect(summary(merged)).toEqual(['192.168.1.101 endpoint+members+etcd']);
   });
 
@@ -155,7 +155,7 @@ describe('the inventory', () => {
 
   it('gives one machine one row while it has not said who it is, once another of its names is known', () => {
     const listed = mergeInventory(
-      nodesOf(makeNode('ryzen.lan', { identity: loading, hostname: loading, etcdMemberId: loading })),
+      nodesOf(makeNode('ryzen.lan', { identity: loadingState, hostname: loadingState, etcdMemberId: loadingState })),
       { members, etcdMembers: null },
       false,
     );
@@ -171,7 +171,7 @@ describe('the inventory', () => {
   });
 
   it('knows a host name however it is written', () => {
-    const named = makeNode('Ryzen', { identity: loading, hostname: loading, etcdMemberId: loading });
+    const named = makeNode('Ryzen', { identity: loadingState, hostname: loadingState, etcdMemberId: loadingState });
     const merged = mergeInventory(nodesOf(named), { members, etcdMembers: null }, false);
     expect(merged.ids).toEqual(['Ryzen', '192.168.1.102', '192.168.1.103']);
   });
@@ -192,10 +192,10 @@ describe('the inventory', () => {
   describe('with IPv6', () => {
     const v6 = [member('ryzen', 'fd00::1'), member('intel', 'FD00:0:0::2')];
     const unread = {
-      identity: loading,
-      hostname: loading,
-      etcdMemberId: loading,
-      etcdStatus: loading,
+      identity: loadingState,
+      hostname: loadingState,
+      etcdMemberId: loadingState,
+      etcdStatus: loadingState,
     } as const;
 
     it.each(['fd00::1', '[fd00::1]', 'FD00:0:0::1', 'fd00:0000::0001'])('knows %s for the member', (name) => {
@@ -221,7 +221,7 @@ describe('the inventory', () => {
 
   it('keeps node objects that nothing has changed', () => {
     const lists = { members, etcdMembers: homelabMembers };
-    const once = mergeInventory(nodesOf(homelabNode('ryzen'), newNode('192.168.1.102', [])), lists, false);
+    const once = mergeInventory(nodesOf(homelabNode('ryzen'), createNodeRecord('192.168.1.102', [])), lists, false);
     const twice = mergeInventory(once, lists, false);
     for (const id of once.ids) expect(twice.byId[id]).toBe(once.byId[id]);
   });
@@ -252,13 +252,13 @@ describe('the nodes that only Kubernetes lists', () => {
     const kubernetes = [machine('worker-1', '10.0.0.9', false)];
     const lists = { members, etcdMembers: homelabMembers, kubernetes };
     expect(added(lists)).toEqual([]);
-    const left = { ...newNode('10.0.0.9', ['members']), contact: failingContact(9) };
+    const left = { ...createNodeRecord('10.0.0.9', ['members']), contact: failingContact(9) };
     const nodes = nodesOf(homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac'), left);
     expect(added(lists, nodes)).toEqual([]);
   });
 
   it('stay while they do not answer, until Kubernetes forgets them', () => {
-    const lost = { ...newNode('10.0.0.9', ['kubernetes']), contact: failingContact(9) };
+    const lost = { ...createNodeRecord('10.0.0.9', ['kubernetes']), contact: failingContact(9) };
     const nodes = nodesOf(homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac'), lost);
     const kubernetes = [machine('worker-1', '10.0.0.9', false)];
     expect(added({ members, etcdMembers: null, kubernetes }, nodes)).toEqual(['10.0.0.9 kubernetes']);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type LabelRequirement, type LabelSelector, selects } from '../../source/domain/label-selector.ts';
+import { type LabelRequirement, type LabelSelector, matchesLabelSelector } from '../../source/domain/label-selector.ts';
 
 const labels = { app: 'web', tier: 'front', empty: '' };
 
@@ -38,7 +38,7 @@ describe('a label selector', () => {
     ['NotIn without values is invalid', selector({}, needs('zone', 'NotIn')), false],
     ['Exists with values is invalid', selector({}, needs('app', 'Exists', 'web')), false],
     ['an unknown operator is invalid', selector({}, needs('app', 'Gt', '1')), false],
-  ] as const)('%s', (_, one, expected) => expect(selects(one, labels)).toBe(expected));
+  ] as const)('%s', (_, one, expected) => expect(matchesLabelSelector(one, labels)).toBe(expected));
 
   const key = fc.constantFrom('app', 'tier', 'zone', 'toString', '__proto__');
   const value = fc.constantFrom('', 'a', 'b', 'c');
@@ -48,7 +48,8 @@ describe('a label selector', () => {
   it('says the opposite with the opposite operator', () => {
     fc.assert(
       fc.property(someLabels, key, values, (some, name, list) => {
-        const holds = (...words: [string, ...string[]]) => selects(selector({}, needs(name, ...words)), some);
+        const holds = (...words: [string, ...string[]]) =>
+          matchesLabelSelector(selector({}, needs(name, ...words)), some);
         expect(holds('NotIn', ...list)).toBe(!holds('In', ...list));
         expect(holds('DoesNotExist')).toBe(!holds('Exists'));
       }),
@@ -59,10 +60,10 @@ describe('a label selector', () => {
   it('selects by a label as by In with that value, and never more with another requirement', () => {
     fc.assert(
       fc.property(someLabels, key, value, someLabels, (some, name, wanted, others) => {
-        const byLabel = selects(selector(Object.fromEntries([[name, wanted]])), some);
-        expect(byLabel).toBe(selects(selector({}, needs(name, 'In', wanted)), some));
-        const both = selects(selector(others, needs(name, 'In', wanted)), some);
-        expect(both).toBe(byLabel && selects(selector(others), some));
+        const byLabel = matchesLabelSelector(selector(Object.fromEntries([[name, wanted]])), some);
+        expect(byLabel).toBe(matchesLabelSelector(selector({}, needs(name, 'In', wanted)), some));
+        const both = matchesLabelSelector(selector(others, needs(name, 'In', wanted)), some);
+        expect(both).toBe(byLabel && matchesLabelSelector(selector(others), some));
       }),
       { seed: 6 },
     );

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../source/domain/loaded.ts';
-import type { MachineStatus, Service } from '../../source/domain/node.ts';
-import { bootedAt, explainStuckBoot } from '../../source/domain/on-the-way.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import type { MachineStatus, TalosService } from '../../source/domain/node.ts';
+import { explainStuckBoot, getBootTime } from '../../source/domain/on-the-way.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const minute = 60_000;
@@ -15,7 +15,7 @@ const booting = (rest: Partial<MachineStatus> = {}): MachineStatus => ({
   ...rest,
 });
 
-const service = (id: string, state: string, message: string, minutes: number): Service => ({
+const service = (id: string, state: string, message: string, minutes: number): TalosService => ({
   id,
   state,
   health: '?',
@@ -29,7 +29,7 @@ const services = [
   service('ext-qemu-guest-agent', 'Waiting', 'Waiting for file /dev/virtio-ports/agent to exist', 62),
 ];
 
-const stuck = (machineStatus: MachineStatus, own: readonly Service[] = services) =>
+const stuck = (machineStatus: MachineStatus, own: readonly TalosService[] = services) =>
   explainStuckBoot(homelabNode('m1mac', { machineStatus, services: own }), readAt);
 
 it('names the service that keeps a machine from running, and why', () => {
@@ -56,5 +56,5 @@ it('does not take the health check of a service for a boot while the status of t
   const node = homelabNode('m1mac', {
     services: [service('apid', 'Running', 'Health check successful', 0.5)],
   });
-  expect(bootedAt({ ...node, facts: { ...node.facts, machineStatus: loading } })).toBeNull();
+  expect(getBootTime({ ...node, facts: { ...node.facts, machineStatus: loadingState } })).toBeNull();
 });

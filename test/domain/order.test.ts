@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareNames, ordered } from '../../source/domain/order.ts';
+import { compareNames, sortByKey } from '../../source/domain/order.ts';
 import { compareVersions } from '../../source/domain/versions.ts';
 
 const byNumber = (a: number, b: number) => a - b;
@@ -13,7 +13,7 @@ describe('an order', () => {
     { name: 'e', load: null },
   ];
   const names = (descending: boolean) =>
-    ordered(items, ({ load }) => load, byNumber, descending).map(({ name }) => name);
+    sortByKey(items, ({ load }) => load, byNumber, descending).map(({ name }) => name);
 
   it('leaves equal ones as they came and has the unknown last, both ways round', () => {
     expect(names(false)).toEqual(['c', 'a', 'd', 'b', 'e']);

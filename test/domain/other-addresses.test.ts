@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdMember } from '../../source/domain/etcd.ts';
-import type { Lists, Member } from '../../source/domain/kubernetes-nodes.ts';
-import { addressBook, keptAddresses } from '../../source/domain/other-addresses.ts';
-import { endpointsInstead } from '../../source/domain/own-endpoint.ts';
+import type { DiscoveryMember, MembershipLists } from '../../source/domain/kubernetes-nodes.ts';
+import { createAddressLookup, findStableAddresses } from '../../source/domain/other-addresses.ts';
+import { findFallbackEndpoints } from '../../source/domain/own-endpoint.ts';
 import { homelabNode, makeNode } from '../helpers/nodes.ts';
 
 const virtual = '192.168.1.100';
@@ -13,8 +13,8 @@ const rows = names.map((name) => homelabNode(name));
 const memberIdOf = (index: number) => rows[index]?.facts.etcdMemberId;
 
 /** Every machine lists its own address, and one of them the virtual IP, too. */
-function listsWith(holder: number | null, hasEtcd = true): Lists {
-  const members = names.map((hostname, index): Member => {
+function listsWith(holder: number | null, hasEtcd = true): MembershipLists {
+  const members = names.map((hostname, index): DiscoveryMember => {
     const own = [ryzen, intel, m1mac][index] ?? '';
     return {
       nodeId: `identity-${hostname}`,
@@ -45,11 +45,11 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
     ['to its own address instead of a name, which may lead anywhere', 'cluster.lan', intel],
     ['to its own address instead of a load balancer', '203.0.113.7', intel],
   ])('%s', (_, named, expected) => {
-    expect(addressBook([at(named)], listsWith(1))(at(named)).own).toBe(expected);
+    expect(createAddressLookup([at(named)], listsWith(1))(at(named)).own).toBe(expected);
   });
 
   it('to its own address although it has another row there', () => {
-    expect(addressBook([at(virtual), ...rows], listsWith(1))(at(virtual)).own).toBe(intel);
+    expect(createAddressLookup([at(virtual), ...rows], listsWith(1))(at(virtual)).own).toBe(intel);
   });
 
   it('to the new address of a machine that etcd still lists at its old one', () => {
@@ -58,7 +58,7 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
     const members = (lists.members ?? []).map((member) =>
       member.hostname === 'intel' ? { ...member, addresses: [renewed] } : member,
     );
-    expect(addressBook([at(renewed)], { ...lists, members })(at(renewed))).toMatchObject({
+    expect(createAddressLookup([at(renewed)], { ...lists, members })(at(renewed))).toMatchObject({
       own: renewed,
       isVirtual: false,
     });
@@ -67,12 +67,13 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
   it('nowhere if two machines list the only address', () => {
     const lists = listsWith(null, false);
     const members = (lists.members ?? []).map((member) => ({ ...member, addresses: [virtual] }));
-    expect(addressBook([at(virtual)], { ...lists, members })(at(virtual)).own).toBeNull();
+    expect(createAddressLookup([at(virtual)], { ...lists, members })(at(virtual)).own).toBeNull();
   });
 
   it('where the user says if there are none: the machine there is asked', () => {
     const nothing = { members: null, etcdMembers: null };
-    for (const named of [intel, 'intel.lan']) expect(addressBook([at(named)], nothing)(at(named)).own).toBe(named);
+    for (const named of [intel, 'intel.lan'])
+      expect(createAddressLookup([at(named)], nothing)(at(named)).own).toBe(named);
   });
 });
 
@@ -97,17 +98,17 @@ describe('a machine keeps', () => {
     ['that of its kubelet instead of the end of a tunnel', '127.0.0.1', [intel], [intel]],
     ['none that is known', virtual, [], []],
   ])('%s', (_, host, ofKubelet, expected) => {
-    expect(keptAddresses(host, listed, ofKubelet)).toEqual(expected);
+    expect(findStableAddresses(host, listed, ofKubelet)).toEqual(expected);
   });
 
   it('that of its kubelet instead of one of its cloud, if that may be a load balancer', () => {
-    expect(keptAddresses('203.0.113.2', listed, [intel], 'azure')).toEqual([intel]);
+    expect(findStableAddresses('203.0.113.2', listed, [intel], 'azure')).toEqual([intel]);
   });
 });
 
 describe('the endpoint of such a command', () => {
   const lists = listsWith(1);
-  const cluster = { nodes: rows, lists, addressesOf: addressBook(rows, lists) };
+  const cluster = { nodes: rows, lists, addressesOf: createAddressLookup(rows, lists) };
 
   it.each([
     ['a virtual IP is replaced by the other control planes', virtual, [ryzen, m1mac]],
@@ -115,16 +116,16 @@ describe('the endpoint of such a command', () => {
     ['a tunnel stays', '127.0.0.1:5100', []],
     ['a name stays', 'cluster.lan', []],
   ])('%s', (_, endpoint, expected) => {
-    expect(endpointsInstead(endpoint, intel, cluster)).toEqual(expected);
+    expect(findFallbackEndpoints(endpoint, intel, cluster)).toEqual(expected);
   });
 
   it('is never a machine that does not respond, or a worker', () => {
     const nodes = [makeNode(ryzen), makeNode(m1mac, { machineType: 'worker' })];
-    const addressesOf = addressBook(nodes, lists);
+    const addressesOf = createAddressLookup(nodes, lists);
     const silent = nodes.map((node) => ({
       ...node,
       contact: { ...node.contact, state: node.address === ryzen ? ('failing' as const) : node.contact.state },
     }));
-    expect(endpointsInstead(virtual, intel, { nodes: silent, lists, addressesOf })).toEqual([]);
+    expect(findFallbackEndpoints(virtual, intel, { nodes: silent, lists, addressesOf })).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withOwnKeys } from '../../source/domain/own-keys.ts';
+import { withCustomKeys } from '../../source/domain/own-keys.ts';
 
 const table = [
   { name: 'down', keys: ['j', 'down'], focus: ['nodes', 'log'] },
@@ -9,7 +9,8 @@ const table = [
   { keys: ['escape', 'n'], focus: ['question'] },
   { keys: ['1'], focus: ['nodes'] },
 ];
-const keysWith = (own: Readonly<Record<string, string>>) => withOwnKeys(table, own).map(({ keys }) => keys.join(' '));
+const keysWith = (own: Readonly<Record<string, string>>) =>
+  withCustomKeys(table, own).map(({ keys }) => keys.join(' '));
 
 it('an own key replaces the letter of its action', () => {
   expect(keysWith({ down: 'n', back: 'b' })).toEqual(['n down', ': ctrl+p', 'p', 'escape b', 'escape n', '1']);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planAction } from '../../source/domain/actions/plan-action.ts';
-import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
@@ -40,7 +40,7 @@ function allPlans(input: PlanInput): readonly unknown[] {
     makePlan(input),
     ...tasks.flatMap((task) =>
       [[first], addresses.slice(-1), addresses].map((some) =>
-        makePowerPlan(input, { task, addresses: some, overrides: [] }),
+        buildPowerPlan(input, { task, addresses: some, overrides: [] }),
       ),
     ),
     planAction({ kind: 'defragment', addresses }, input),

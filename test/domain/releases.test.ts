@@ -1,45 +1,47 @@
 import { describe, expect, it } from 'vitest';
-import { compareMinors, getMinorVersion, isStable, minorDistance } from '../../source/domain/minors.ts';
+import { compareMinors, getMinorDistance, getMinorVersion, isStableVersion } from '../../source/domain/minors.ts';
 import {
-  releases as current,
+  builtInReleases,
+  describeReleaseTableAge,
   extendReleases,
   findLatestKubernetesPatch,
+  findLatestStablePatch,
   findRelease,
-  latestStable,
-  releasesText,
 } from '../../source/domain/releases.ts';
 import { releases } from '../helpers/releases.ts';
 
 describe('the release table', () => {
   it('has every minor once, without gaps, the oldest first', () => {
-    const minors = current.releases.map(({ minor }) => minor);
-    const distances = minors.slice(1).map((minor, index) => minorDistance(minors[index] ?? '', minor));
+    const minors = builtInReleases.releases.map(({ minor }) => minor);
+    const distances = minors.slice(1).map((minor, index) => getMinorDistance(minors[index] ?? '', minor));
     expect(minors[0]).toBe('1.5');
     expect(minors.at(-1)).toBe('1.15');
     expect(new Set(distances)).toEqual(new Set([1]));
   });
 
-  it.each(current.releases)('has what belongs together of $minor', (release) => {
+  it.each(builtInReleases.releases)('has what belongs together of $minor', (release) => {
     const { minor, latest, tagged, kubernetes, kubernetesRange, oldestSource } = release;
     expect(getMinorVersion(latest)).toBe(minor);
     expect(tagged).toMatch(/^\d{4}-\d{2}-\d{2}$/);
-    expect((tagged ?? '') <= current.date).toBe(true);
+    expect((tagged ?? '') <= builtInReleases.date).toBe(true);
     if (minor === '1.5') return;
     // By default the newest Kubernetes that it works with; six minors in all.
     expect(getMinorVersion(kubernetes ?? '')).toBe(kubernetesRange?.newest);
-    expect(minorDistance(kubernetesRange?.oldest ?? '', kubernetesRange?.newest ?? '')).toBe(5);
+    expect(getMinorDistance(kubernetesRange?.oldest ?? '', kubernetesRange?.newest ?? '')).toBe(5);
     expect(compareMinors(oldestSource ?? '', minor)).toBe(-1);
   });
 
   it('has a stable patch of every minor but the newest', () => {
-    expect(current.releases.slice(0, -1).filter(({ latest }) => !isStable(latest))).toEqual([]);
+    expect(builtInReleases.releases.slice(0, -1).filter(({ latest }) => !isStableVersion(latest))).toEqual([]);
   });
 
   it('may know only a pre-release of the newest minor', () => {
-    expect(releases.releases.filter(({ latest }) => !isStable(latest)).map(({ minor }) => minor)).toEqual(['1.14']);
-    expect(latestStable(releases, '1.14')).toBeNull();
-    expect(latestStable(releases, '1.13')).toBe('v1.13.9');
-    expect(latestStable(releases, '1.15')).toBeNull();
+    expect(releases.releases.filter(({ latest }) => !isStableVersion(latest)).map(({ minor }) => minor)).toEqual([
+      '1.14',
+    ]);
+    expect(findLatestStablePatch(releases, '1.14')).toBeNull();
+    expect(findLatestStablePatch(releases, '1.13')).toBe('v1.13.9');
+    expect(findLatestStablePatch(releases, '1.15')).toBeNull();
   });
 
   it('has the other etcd with 1.11 and with 1.14', () => {
@@ -110,7 +112,7 @@ describe('the release table of config.json', () => {
 
   it('makes a release of a pre-release, and its Kubernetes the one of that minor', () => {
     const extended = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.2', kubernetes: 'v1.37.1' }]);
-    expect(latestStable(extended, '1.14')).toBe('v1.14.2');
+    expect(findLatestStablePatch(extended, '1.14')).toBe('v1.14.2');
     expect(findLatestKubernetesPatch(extended, '1.37')).toBe('v1.37.1');
   });
 
@@ -130,5 +132,5 @@ it.each([
   ['2026-09-30', 'releases as of 2026-08-31'],
   ['2026-11-23', 'releases as of 2026-08-31, 84 days ago: newer patches may be out'],
 ])('tells on %s how old it is', (today, text) => {
-  expect(releasesText(releases, Date.parse(today))).toBe(text);
+  expect(describeReleaseTableAge(releases, Date.parse(today))).toBe(text);
 });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import {
-  backupName,
+  buildBackupFileName,
+  buildOneOffFileName,
+  buildUnfinishedFileName,
   getSnapshotOwnership,
-  readSnapshotName,
-  singleName,
-  unfinishedName,
-  withoutRole,
+  parseSnapshotName,
+  withoutRolePrefix,
 } from '../../source/domain/snapshot-names.ts';
 
 const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: ['home'] };
@@ -14,9 +14,9 @@ const time = '2026-12-01T02-30-05';
 
 it('a name has the cluster, the time, the revision and the fingerprint of the CA', () => {
   const names = [
-    backupName(owner, { at, revision: 1199 }, true),
-    singleName({ ...owner, name: 'homelab-v1.13.0-beta.1' }, at),
-    unfinishedName(owner, at),
+    buildBackupFileName(owner, { at, revision: 1199 }, true),
+    buildOneOffFileName({ ...owner, name: 'homelab-v1.13.0-beta.1' }, at),
+    buildUnfinishedFileName(owner, at),
   ];
   expect(names).toEqual([
     `etcd-homelab-${time}Z-r1199-3fa91c07.db.age`,
@@ -24,7 +24,7 @@ it('a name has the cluster, the time, the revision and the fingerprint of the CA
     `etcd-homelab-${time}Z-3fa91c07.unfinished`,
   ]);
   const same = { cluster: 'homelab', fingerprint: '3fa91c07', at };
-  expect(names.map(readSnapshotName)).toMatchObject([
+  expect(names.map(parseSnapshotName)).toMatchObject([
     { ...same, kind: 'backup', revision: 1199 },
     { ...same, kind: 'single', revision: 0 },
     { ...same, kind: 'unfinished' },
@@ -45,17 +45,17 @@ it.each([
   [`etcd-homelab-${time}Z-r5-3fa91c07.db.bak`, null],
   ['etcd-homelab-2026-99-01T02-30-05Z-r5.db', null],
 ])('%s: %s', (file, ownership) => {
-  const name = readSnapshotName(file);
+  const name = parseSnapshotName(file);
   expect(name && getSnapshotOwnership(name, owner)).toBe(ownership);
 });
 
 it('without a CA nothing is proven', () => {
   const keyless = { ...owner, key: null };
-  const name = readSnapshotName(backupName(keyless, { at, revision: 5 }, false));
+  const name = parseSnapshotName(buildBackupFileName(keyless, { at, revision: 5 }, false));
   expect(name && getSnapshotOwnership(name, keyless)).toBe('likely');
 });
 
 it('the role that Talos puts before a context is no part of the name', () => {
   const contexts = ['etcd:backup@homelab', 'admin@homelab', 'kim@homelab'];
-  expect(contexts.map(withoutRole)).toEqual(['homelab', 'homelab', 'kim@homelab']);
+  expect(contexts.map(withoutRolePrefix)).toEqual(['homelab', 'homelab', 'kim@homelab']);
 });

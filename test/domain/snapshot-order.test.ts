@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { inOrderOfAge, outdated } from '../../source/domain/snapshot-order.ts';
+import { findOutdatedSnapshots, sortSnapshotsByAge } from '../../source/domain/snapshot-order.ts';
 
 const day = 24 * 60 * 60_000;
 const today = 10;
@@ -24,14 +24,14 @@ it.each<[string, Days, number, number, number[], number[]]>([
   ['it is behind now', { 15: 7, 16: 8 }, 9, 2, [15], []],
   ['it is behind, and there was a restore', { 15: 100, 16: 3 }, 200, 1, [16], [15]],
 ])('%s', (_, days, revision, keep, expired, earlier) => {
-  expect(outdated(of(days), { file: 'new', at: today * day, revision }, keep)).toEqual({
+  expect(findOutdatedSnapshots(of(days), { file: 'new', at: today * day, revision }, keep)).toEqual({
     expired: expired.map(String),
     earlier: earlier.map(String),
   });
 });
 
 it('a snapshot from the future is as old as its revision says', () => {
-  const order = (days: Days) => inOrderOfAge(of(days), today * day).map(({ file }) => Number(file));
+  const order = (days: Days) => sortSnapshotsByAge(of(days), today * day).map(({ file }) => Number(file));
   expect(order({ 1: 100, 400: 200, 3: 300 })).toEqual([1, 400, 3]);
   expect(order({ 1: 100, 400: 200 })).toEqual([1, 400]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { memoryPercent, steady, steadyMemory } from '../../source/domain/steady.ts';
+import { getMemoryPercent, stabilizeMemory, stabilizePercent } from '../../source/domain/steady.ts';
 
 describe('a load that is shown', () => {
   it.each([
@@ -11,11 +11,11 @@ describe('a load that is shown', () => {
     ['three points less', 12, 9, 9],
     ['nothing any more', 12, null, null],
   ])('%s', (_, shown, now, next) => {
-    expect(steady(shown, now)).toBe(next);
+    expect(stabilizePercent(shown, now)).toBe(next);
   });
 
   it('does not creep: it is compared with what is shown, not with what was read before', () => {
-    const drift = [10, 11, 12, 13, 14].reduce<number | null>((shown, now) => steady(shown, now), null);
+    const drift = [10, 11, 12, 13, 14].reduce<number | null>((shown, now) => stabilizePercent(shown, now), null);
     expect(drift).toBe(13);
   });
 });
@@ -25,17 +25,17 @@ describe('memory that is shown', () => {
 
   it('is held back like its percentage', () => {
     const shown = of(250);
-    expect(steadyMemory(null, shown)).toBe(shown);
-    expect(steadyMemory(shown, of(279))).toBe(shown);
-    expect(steadyMemory(shown, of(280))).toEqual(of(280));
+    expect(stabilizeMemory(null, shown)).toBe(shown);
+    expect(stabilizeMemory(shown, of(279))).toBe(shown);
+    expect(stabilizeMemory(shown, of(280))).toEqual(of(280));
   });
 
   it('tells another size at once', () => {
-    expect(steadyMemory(of(250), of(500, 2000))).toEqual(of(500, 2000));
+    expect(stabilizeMemory(of(250), of(500, 2000))).toEqual(of(500, 2000));
   });
 
   it('of no size is not used', () => {
-    expect(memoryPercent(of(0, 0))).toBe(0);
-    expect(memoryPercent(of(1, 4))).toBe(25);
+    expect(getMemoryPercent(of(0, 0))).toBe(0);
+    expect(getMemoryPercent(of(1, 4))).toBe(25);
   });
 });

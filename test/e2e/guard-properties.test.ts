@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { getCurrentStep, hasSucceeded } from '../../source/domain/run/turn.ts';
+import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/turn.ts';
 import type { Workload } from '../../source/domain/run/workloads.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
@@ -184,7 +184,7 @@ async function play(kind: RunKind, { breakage, at, killAt }: Trouble) {
     await lab.until(isStopped, 'stopped');
   }
   const state = stateIn(program);
-  if (hasSucceeded(state)) moments.ended = clock();
+  if (hasRunSucceeded(state)) moments.ended = clock();
   // A talosctl that nobody has stopped would take the node down by now.
   const stoppedAt = clock();
   await lab.until(
@@ -228,7 +228,7 @@ const anyTrouble: fc.Arbitrary<Trouble> = fc.record({
 describe.each(Object.entries(runKinds))('%s', (_, kind) => {
   it('of a healthy cluster succeeds without an override', async () => {
     const { state } = await play(kind, { breakage: null, at: 0, killAt: null });
-    expect([state.reasons, state.nodes[0]?.reasons, state.finalProblems, hasSucceeded(state)]).toEqual([
+    expect([state.reasons, state.nodes[0]?.reasons, state.finalProblems, hasRunSucceeded(state)]).toEqual([
       [],
       [],
       [],

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getKubernetesVersion, getTalosVersion } from '../../source/domain/node-facts.ts';
-import { releases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/releases.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
-import { type Stage, stagesTo } from '../../source/domain/upgrade-k8s/path.ts';
+import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
 import { machineConfiguration } from '../../source/simulator/machine-configuration.ts';
@@ -26,11 +26,11 @@ import { attend, stateOf } from '../state/run/runner-lab.ts';
 const goal = 'v1.37.1';
 
 /** What the plan names next, as the cluster is now. */
-async function nextStage({ state, feed }: WholeLab): Promise<Stage | undefined> {
+async function nextStage({ state, feed }: WholeLab): Promise<UpgradeStage | undefined> {
   await passUntil(feed.readNow(new AbortController().signal));
   const nodes = selectNodes(state().nodes);
   const running = { talos: nodes.map(getTalosVersion), kubernetes: nodes.map(getKubernetesVersion) };
-  return stagesTo(goal, running, releases)[0];
+  return planUpgradeStages(goal, running, builtInReleases)[0];
 }
 
 it('Kubernetes goes up three minors with the Talos upgrades in between, and one API server at most is down', async () => {

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { findLatestKubernetesPatch, releases } from '../../source/domain/releases.ts';
+import { builtInReleases, findLatestKubernetesPatch } from '../../source/domain/releases.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { drive } from '../helpers/run-driver.ts';
@@ -9,7 +9,7 @@ afterAll(closeRunPractices);
 
 it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
   // Only a worker is left, because each new image must run for half a minute or more.
-  const version = findLatestKubernetesPatch(releases, '1.34') ?? '';
+  const version = findLatestKubernetesPatch(builtInReleases, '1.34') ?? '';
   const image = (part: string) => ({ image: `registry.k8s.io/${part}:${version}`, extraArgs: {} });
   const components = {
     apiServer: image('kube-apiserver'),

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import { releases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/releases.ts';
 import { homelab } from '../../source/simulator/practice.ts';
 import { noteOwnCordons } from '../../source/state/run/own-cordons.ts';
 import { isLocalCommand, isReadOnlyCommand } from '../../source/talosctl/commands.ts';
@@ -235,7 +235,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
 
   it('goes to the newest release that the cluster can reach where no target is named, and says so', async () => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--dry-run', '--json', '--demo']);
-    const newest = releases.releases.findLast(({ latest }) => !latest.includes('-'))?.latest;
+    const newest = builtInReleases.releases.findLast(({ latest }) => !latest.includes('-'))?.latest;
     expect(ended.exitCode).toBe(0);
     expect(ended.stderr).toContain(`no target given: planning for ${newest}, the latest release`);
     expect(JSON.parse(ended.stdout).target).toEqual({ version: newest, image: null });

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { defaultChoices } from '../../source/domain/deploy/choices.ts';
-import { releases } from '../../source/domain/releases.ts';
+import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
+import { builtInReleases } from '../../source/domain/releases.ts';
 import { planDeployFiles, readFolderContract, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import { generate } from '../../source/simulator/generate/commands.ts';
@@ -26,7 +26,7 @@ it('installs the signed image of its platform on a machine with Secure Boot', as
   const image = imageOf({ schematic: 'ID', contents, isSigned: true, platform: 'nocloud' });
   const machines = [machineOf({ image, processors: [] }), machineOf({ address: '10.0.0.2', processors: [] })];
   const folder = openSandbox().workingDirectory;
-  const files = await planDeployFiles(folder, defaultChoices(machines, releases), machines, {
+  const files = await planDeployFiles(folder, buildDefaultChoices(machines, builtInReleases), machines, {
     factory: 'factory.lan',
     running: null,
   });
@@ -53,7 +53,7 @@ it('takes the network and the virtual IP of a running cluster into a new folder,
   const machines = [machineOf(), machineOf({ address: '10.0.0.2' })];
   const folder = openSandbox().workingDirectory;
   const plan = async () => {
-    const choices = defaultChoices(machines, releases, running);
+    const choices = buildDefaultChoices(machines, builtInReleases, running);
     const files = await planDeployFiles(folder, choices, machines, { factory: 'factory.lan', running });
     return Object.fromEntries(files.map(({ file, text }) => [file, text]));
   };
@@ -104,7 +104,7 @@ it.each(['v1.11', 'v1.13.3'])('writes what Talos accepts in a cluster that was m
   // The image that runs has nothing to do with it.
   const machines = [machineOf({ talos: 'v1.14.7' })];
   const folder = openSandbox().workingDirectory;
-  const choices = defaultChoices(machines, releases, running);
+  const choices = buildDefaultChoices(machines, builtInReleases, running);
   await writePlannedFiles(
     folder,
     await planDeployFiles(folder, choices, machines, { factory: 'factory.lan', running }),

@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createPatchAnswerStore } from '../../source/config/patch-answers.ts';
 import {
-  type Assignment,
   assignmentLines,
   configSnippetLines,
-  reassigned,
+  type PatchAssignment,
+  reassignPatch,
 } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { RunningCluster } from '../../source/folder/running.ts';
@@ -167,7 +167,7 @@ describe('patches with any names', () => {
 });
 
 describe('the answer', () => {
-  const patches: Assignment[] = [{ file: 'p/gpu.yaml', nodes: 'all', by: { kind: 'nothing' } }];
+  const patches: PatchAssignment[] = [{ file: 'p/gpu.yaml', nodes: 'all', by: { kind: 'nothing' } }];
 
   it.each([
     ['p/gpu.yaml worker', [{ nodes: 'worker' }]],
@@ -176,7 +176,7 @@ describe('the answer', () => {
     ['gpu.yaml fir', { problem: 'unknown node: the cluster has oak, ash' }],
     ['gpu.yaml', { problem: 'type yes, or e.g.: p/gpu.yaml worker' }],
   ])('%s', (typed, result) => {
-    expect(reassigned(patches, typed, ['oak', 'ash'])).toMatchObject(result);
+    expect(reassignPatch(patches, typed, ['oak', 'ash'])).toMatchObject(result);
   });
 
   it('counts in ./config.json only if that is trusted', async () => {

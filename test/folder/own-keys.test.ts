@@ -1,21 +1,21 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { logHint } from '../../source/domain/actions/judge.ts';
-import { setOwnKeys } from '../../source/domain/own-keys.ts';
+import { serviceLogKeyHint } from '../../source/domain/actions/judge.ts';
+import { setCustomKeys } from '../../source/domain/own-keys.ts';
 import { buildPatchForFolder } from '../../source/folder/patches.ts';
 import { allowProgramRemedy, errorToMissingPart, refreshHint } from '../../source/folder/whole.ts';
 
-afterEach(() => setOwnKeys({}));
+afterEach(() => setCustomKeys({}));
 
 it('names the keys of the user in texts', () => {
-  setOwnKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
+  setCustomKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
   expect(allowProgramRemedy('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
   expect(buildPatchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
     problem: 'the node does not have it: f opens the file, to remove it there',
   });
-  expect(logHint()).toBe('press g for its log');
+  expect(serviceLogKeyHint()).toBe('press g for its log');
 });
 
 it('tells a user of a command what to do without a key', () => {

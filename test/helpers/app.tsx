@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
-import { createArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
-import { type LogSource, sourceKey } from '../../source/domain/logs/source.ts';
-import type { OwnKeys } from '../../source/domain/own-keys.ts';
+import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
+import { getLogSourceKey, type LogSource } from '../../source/domain/logs/source.ts';
+import type { CustomKeysByAction } from '../../source/domain/own-keys.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createLogStore } from '../../source/state/logs/log-tail.ts';
 import type { FollowedLog } from '../../source/state/logs/track.ts';
@@ -46,7 +46,7 @@ export interface AppFrameOptions {
   readonly rows?: number;
   readonly warnings?: readonly string[];
   /** The user's own keys. */
-  readonly keys?: OwnKeys;
+  readonly keys?: CustomKeysByAction;
   /** What the user had at the last time. */
   readonly start?: Partial<ViewState>;
   readonly faults?: Faults;
@@ -122,7 +122,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
   const { columns = 120, rows = 40, warnings = [], faults = null } = options;
   const cluster = createStore<ClusterState>()(() => state);
   const log = createLogStore();
-  const archive = createArchive(options.memoryBytes ?? 1_000_000);
+  const archive = createLogArchive(options.memoryBytes ?? 1_000_000);
   const asked: string[] = [];
   const logs: string[] = [];
   const clock = createClock();
@@ -134,7 +134,8 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     showLogs: (sources) => {
       logs.push(sources.length === 0 ? 'none' : sources.map(nameOf).join(', '));
       for (const ring of archive.rings) {
-        if (!sources.some((source) => sourceKey(source) === sourceKey(ring.source))) archive.close(ring.source);
+        if (!sources.some((source) => getLogSourceKey(source) === getLogSourceKey(ring.source)))
+          archive.close(ring.source);
       }
       for (const source of sources) archive.open(source);
       log.setState({
@@ -169,7 +170,9 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
   const setStatus = (source: LogSource, status: FollowedLog['status'], error: string | null) =>
     log.setState(({ sources }) => ({
       version: archive.version,
-      sources: sources.map((one) => (sourceKey(one.source) === sourceKey(source) ? { source, status, error } : one)),
+      sources: sources.map((one) =>
+        getLogSourceKey(one.source) === getLogSourceKey(source) ? { source, status, error } : one,
+      ),
     }));
   return {
     ...frame,

@@ -1,4 +1,4 @@
-import { loading } from '../../source/domain/loaded.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import { withSharedNames } from '../../source/domain/same-names.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
@@ -18,9 +18,9 @@ export function clusterOf(nodes: readonly NodeRecord[], changes: Partial<Cluster
       byId: Object.fromEntries(nodes.map((node) => [node.address, node])),
     }),
     clusterName: ok('homelab'),
-    members: loading,
+    members: loadingState,
     etcdMembers: ok(homelabMembers),
-    kubernetesNodes: loading,
+    kubernetesNodes: loadingState,
     moved: {},
     answeredAt: Object.fromEntries(nodes.map(({ address }) => [address, readAt])),
     trouble: null,

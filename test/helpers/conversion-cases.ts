@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { type FilePlan, planConversion } from '../../source/domain/convert/plan.ts';
-import { converted } from '../../source/domain/convert/result.ts';
+import { type FileConversionPlan, planConversion } from '../../source/domain/convert/plan.ts';
+import { applyConversionPlan } from '../../source/domain/convert/result.ts';
 import type { ConfigurationDocument } from '../../source/domain/drift/difference.ts';
-import { type Fields, isFields } from '../../source/domain/fields.ts';
+import { isPlainObject, type PlainObject } from '../../source/domain/fields.ts';
 
 type Path = readonly (string | number)[];
 type Documents = readonly ConfigurationDocument[];
@@ -12,9 +12,9 @@ type Documents = readonly ConfigurationDocument[];
 interface Example {
   readonly only?: readonly string[];
   /** New documents that the first file has already. */
-  readonly documents?: readonly Fields[];
-  readonly machine?: Fields;
-  readonly cluster?: Fields;
+  readonly documents?: readonly PlainObject[];
+  readonly machine?: PlainObject;
+  readonly cluster?: PlainObject;
 }
 
 /** The files of one machine, in the order in which they are merged. */
@@ -24,21 +24,21 @@ export interface ConversionCase {
   readonly variant: string;
   readonly before: readonly Documents[];
   readonly after: readonly Documents[];
-  readonly plans: readonly FilePlan[];
+  readonly plans: readonly FileConversionPlan[];
 }
 
 export const conversionFixture = (name: string): unknown =>
   parse(readFileSync(new URL(`../fixtures/convert/${name}`, import.meta.url), 'utf8'));
 
 const { base, examples } = conversionFixture('examples.yaml') as {
-  base: Fields;
+  base: PlainObject;
   examples: Record<string, Example>;
 };
 
 export const exampleNames = Object.keys(examples);
 
 const overlay = (under: unknown, over: unknown): unknown =>
-  isFields(under) && isFields(over)
+  isPlainObject(under) && isPlainObject(over)
     ? {
         ...under,
         ...Object.fromEntries(Object.entries(over).map(([key, one]) => [key, overlay(under[key], one)])),
@@ -46,7 +46,7 @@ const overlay = (under: unknown, over: unknown): unknown =>
     : over;
 
 function settingsIn(value: unknown, path: Path = []): readonly (readonly [Path, unknown])[] {
-  const children = Array.isArray(value) ? [...value.entries()] : Object.entries(isFields(value) ? value : {});
+  const children = Array.isArray(value) ? [...value.entries()] : Object.entries(isPlainObject(value) ? value : {});
   return [
     ...(path.length > 1 && typeof path.at(-1) === 'string' ? [[path, value] as const] : []),
     ...children.flatMap(([step, one]) => settingsIn(one, [...path, step])),
@@ -57,7 +57,7 @@ function settingsIn(value: unknown, path: Path = []): readonly (readonly [Path, 
 function withValue(within: unknown, [step, ...more]: Path, value: unknown): unknown {
   if (step === undefined) return value;
   if (Array.isArray(within)) return within.map((one, at) => (at === step ? withValue(one, more, value) : one));
-  const fields = isFields(within) ? within : {};
+  const fields = isPlainObject(within) ? within : {};
   const entries = Object.entries({ ...fields, [step]: withValue(fields[step], more, value) });
   return Object.fromEntries(entries.filter(([, one]) => one !== undefined));
 }
@@ -69,10 +69,10 @@ function emptied(value: unknown): unknown {
 }
 
 /** Each setting absent, empty (a switch: the other way) and without a value; and, outside lists, in another file than the rest. */
-function variantsOf(settings: Fields): readonly (readonly [string, string, readonly unknown[]])[] {
+function variantsOf(settings: PlainObject): readonly (readonly [string, string, readonly unknown[]])[] {
   const whole = overlay(base, settings);
   const bare = overlay(base, {
-    machine: withValue({}, ['type'], (whole as { machine: Fields }).machine.type),
+    machine: withValue({}, ['type'], (whole as { machine: PlainObject }).machine.type),
   });
   const ofOne = ([path, value]: readonly [Path, unknown]) => {
     const [rest, empty] = [withValue(whole, path, undefined), withValue(whole, path, emptied(value))];
@@ -111,7 +111,7 @@ export function conversionCases(name: string): readonly ConversionCase[] {
   return variantsOf(settings).map(([setting, variant, mains]) => {
     const files = mains.map((value, at) => ({
       file: `${at}.yaml`,
-      documents: [{ kind: 'v1alpha1', name: null, value: value as Fields }, ...(at === 0 ? present : [])],
+      documents: [{ kind: 'v1alpha1', name: null, value: value as PlainObject }, ...(at === 0 ? present : [])],
     }));
     const machine = {
       name: 'quince',
@@ -121,7 +121,7 @@ export function conversionCases(name: string): readonly ConversionCase[] {
     } as const;
     const plans = planConversion(files, [machine], only);
     const before = files.map((file) => file.documents);
-    const after = before.map((one, at) => converted(one, plans[at] ?? { moves: [] }));
+    const after = before.map((one, at) => applyConversionPlan(one, plans[at] ?? { moves: [] }));
     return { setting, variant, before, after, plans };
   });
 }

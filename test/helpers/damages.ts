@@ -1,6 +1,10 @@
-import type { Damage, StorageReading } from '../../source/domain/storage/types.ts';
+import type { DataDamage, StorageReading } from '../../source/domain/storage/types.ts';
 
-export const damageOf = (subject: string, gravity: Damage['gravity'], more: Partial<Damage> = {}): Damage => ({
+export const damageOf = (
+  subject: string,
+  gravity: DataDamage['gravity'],
+  more: Partial<DataDamage> = {},
+): DataDamage => ({
   key: `longhorn/${gravity}/${subject}`,
   subject,
   gravity,
@@ -9,7 +13,7 @@ export const damageOf = (subject: string, gravity: Damage['gravity'], more: Part
   ...more,
 });
 
-export const longhornWith = (...damages: readonly Damage[]): StorageReading => ({
+export const longhornWith = (...damages: readonly DataDamage[]): StorageReading => ({
   id: 'longhorn',
   title: 'Longhorn',
   state: {

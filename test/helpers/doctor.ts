@@ -1,5 +1,5 @@
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
-import type { WithoutCredentials } from '../../source/domain/machine.ts';
+import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
@@ -41,7 +41,7 @@ export interface Case {
   readonly cluster?: ClusterState;
   readonly read?: Partial<Record<Name, Partial<NodeDetails>>>;
   readonly muted?: readonly string[];
-  readonly insecureResponses?: Readonly<Record<string, WithoutCredentials>>;
+  readonly insecureResponses?: Readonly<Record<string, InsecureProbeResult>>;
   readonly warnings?: DoctorState['warnings'];
   readonly changes?: DoctorState['changes'];
   readonly wayBack?: DoctorState['wayBack'];

@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { DriftState, FolderView, NodeComparison } from '../../source/domain/drift/drift-state.ts';
-import { nodeDrift, type Pending } from '../../source/domain/drift/node-drift.ts';
+import { computeNodeDrift, type PendingConfigKind } from '../../source/domain/drift/node-drift.ts';
 import { buildPatchForNode } from '../../source/folder/patches.ts';
 import { patchQuestion } from '../../source/program/drift/assign-patches.ts';
 import type { DriftSource } from '../../source/ui/core/data-sources.ts';
@@ -22,11 +22,11 @@ export const folderRead = {
 export function compared(
   folder: string,
   node: string,
-  pending: Pending | null = null,
+  pending: PendingConfigKind | null = null,
   file = 'controlplane.yaml',
 ): NodeComparison {
   const configuration = { documents: documentsOf(node), updatedAt: 0 };
-  const drift = nodeDrift(documentsOf(folder), { active: configuration, disk: null }, running, publicKeyOf);
+  const drift = computeNodeDrift(documentsOf(folder), { active: configuration, disk: null }, running, publicKeyOf);
   if (!drift) throw new Error('not compared');
   return { kind: 'compared', file, drift: { ...drift, pending } };
 }

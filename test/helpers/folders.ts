@@ -2,9 +2,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { placeText } from '../../source/domain/drift/difference.ts';
-import { comparisonText, type DriftState } from '../../source/domain/drift/drift-state.ts';
-import { wantedBy } from '../../source/domain/drift/node-drift.ts';
+import { formatConfigLocation } from '../../source/domain/drift/difference.ts';
+import { type DriftState, formatComparison } from '../../source/domain/drift/drift-state.ts';
+import { getDesiredVersions } from '../../source/domain/drift/node-drift.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import { compareNodes, matchedNode } from '../../source/state/drift/compare-nodes.ts';
 import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
@@ -92,7 +92,7 @@ export function openCompared(
   });
   const nodes = machines.map((machine) => {
     const documents = documentsOf(onNode(machine));
-    const { talos, kubernetes, schematic } = wantedBy(documents);
+    const { talos, kubernetes, schematic } = getDesiredVersions(documents);
     const version = { talosVersion: talos ?? '', architecture: 'amd64', platform: 'metal' };
     const hostname = hostnames[machine] ?? machine;
     const facts = { hostname, version, kubernetesVersion: kubernetes, extensions: { schematic, names: [] } };
@@ -124,14 +124,14 @@ export function openCompared(
     return {
       folder: state.folder,
       state,
-      states: Object.fromEntries(machines.map((one) => [one, comparisonText(at(one))])) as Compared['states'],
+      states: Object.fromEntries(machines.map((one) => [one, formatComparison(at(one))])) as Compared['states'],
       of(machine) {
         const comparison = at(machine);
         if (comparison?.kind !== 'compared') return [JSON.stringify(comparison)];
         return comparison.drift.differences.map((one, index) => {
           const place = comparison.places?.[index];
           const values = [one.folder, one.node].map((value) => JSON.stringify(value) ?? '–').join(' / ');
-          return `${placeText(one)}: ${values}${place ? ` (${place.file}:${place.line})` : ''}`;
+          return `${formatConfigLocation(one)}: ${values}${place ? ` (${place.file}:${place.line})` : ''}`;
         });
       },
     };

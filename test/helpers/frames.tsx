@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { createStore } from 'zustand/vanilla';
-import { createArchive } from '../../source/domain/logs/archive.ts';
+import { createLogArchive } from '../../source/domain/logs/archive.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createLogStore } from '../../source/state/logs/log-tail.ts';
 import { StoresProvider } from '../../source/ui/core/stores.tsx';
@@ -21,7 +21,7 @@ export async function renderPart(
 ): Promise<PartFrame> {
   const cluster = createStore<ClusterState>()(() => state);
   const view = createViewStore();
-  const archive = createArchive(100_000);
+  const archive = createLogArchive(100_000);
   const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onObserved: () => {} });
   const frame = await renderFrame(
     <StoresProvider cluster={cluster} view={view} log={createLogStore()} reader={reader}>

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
-import { begin } from '../../source/domain/run/machine.ts';
+import { initRunState } from '../../source/domain/run/machine.ts';
 import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
-import type { RunNode, RunState } from '../../source/domain/run/types.ts';
+import type { RunPlanNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
@@ -77,7 +77,7 @@ const report: KubernetesReport = {
   blocked: [],
 };
 
-export function nodeNamed({ plan }: RunState, name: string): RunNode {
+export function nodeNamed({ plan }: RunState, name: string): RunPlanNode {
   const node = plan.nodes.find((one) => one.name === name);
   if (!node) throw new Error(`no ${name}`);
   return node;
@@ -199,7 +199,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
       const made = makePlan(input);
       const plan = buildUpgradeRunPlan(made, input, { soak: 0, gateCommand: null, gateRetries: 2 });
       if (!plan) throw new Error(`no run: ${made.verdict}`);
-      return begin({ ...plan, ...changes }).state;
+      return initRunState({ ...plan, ...changes }).state;
     },
     stop() {
       survey.stop();

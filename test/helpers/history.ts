@@ -1,4 +1,4 @@
-import { type AuditLine, changesIn, type PastChange } from '../../source/domain/history.ts';
+import { type AuditLine, listPastChanges, type PastChange } from '../../source/domain/history.ts';
 
 /** What the audit log yields for a talosctl command; a request to Kubernetes starts with its method. */
 export function pastChange(
@@ -10,7 +10,7 @@ export function pastChange(
   const what = [...(/^[A-Z]/.test(command) ? [] : ['talosctl']), ...command.split(' ')];
   const begun = { at, cluster: 'homelab', clusterKey: 'ca', node, what, outcome: 'begun', ...more };
   const lines = outcome === undefined ? [begun] : [begun, { ...begun, outcome }];
-  const [change] = changesIn(lines, { clusterKey: begun.clusterKey ?? null, names: ['homelab'] });
+  const [change] = listPastChanges(lines, { clusterKey: begun.clusterKey ?? null, names: ['homelab'] });
   if (!change) throw new Error(`no change in ${command}`);
   return change;
 }

@@ -1,4 +1,4 @@
-import { createArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
+import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
 import type { Channel, Stream } from '../../source/state/channel.ts';
@@ -32,7 +32,7 @@ export function marksOf(archive: LogArchive, source: LogSource): readonly LogMar
 /** A log tail; who follows, and what is known of the cluster, is the test's. */
 export function openTail(follow: Channel['follow'], changes: Partial<LogTailOptions> = {}) {
   const store = createLogStore();
-  const archive = createArchive(16_000_000);
+  const archive = createLogArchive(16_000_000);
   const states: LogState[] = [];
   store.subscribe((state) => states.push(state));
   const renewals = new Map<string, Set<() => void>>();

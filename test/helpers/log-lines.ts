@@ -1,5 +1,5 @@
 import type { LogArchive } from '../../source/domain/logs/archive.ts';
-import { readEntry } from '../../source/domain/logs/line.ts';
+import { parseArchiveEntry } from '../../source/domain/logs/line.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
 import { readAt } from './nodes.ts';
 
@@ -10,7 +10,7 @@ export function appendLines(archive: LogArchive, source: LogSource, lines: reado
   const ring = archive.open(source);
   for (const line of lines) {
     const bytes = encoder.encode(line);
-    const { time, level } = readEntry(source, line, readAt);
+    const { time, level } = parseArchiveEntry(source, line, readAt);
     archive.append(ring, bytes, 0, bytes.length, time, level, readAt);
   }
 }

@@ -1,9 +1,9 @@
-import { type Meters, noGauges } from '../../source/domain/meters/meters.ts';
-import { emptySeries, keptMinutes, type Series } from '../../source/domain/meters/series.ts';
+import { type ClusterMeters, emptyGauges } from '../../source/domain/meters/meters.ts';
+import { emptySeries, maxSeriesMinutes, type PercentSeries } from '../../source/domain/meters/series.ts';
 
-function seriesEnding(values: readonly number[]): Series {
+function seriesEnding(values: readonly number[]): PercentSeries {
   const series = emptySeries.slice();
-  series.set(values, keptMinutes - values.length);
+  series.set(values, maxSeriesMinutes - values.length);
   return series;
 }
 
@@ -12,7 +12,7 @@ export function metersEnding(
   address: string,
   cpu: readonly number[],
   { memory = cpu, minute = 1000 }: { readonly memory?: readonly number[]; readonly minute?: number } = {},
-): Meters {
-  const node = { ...noGauges, cpu: seriesEnding(cpu), memory: seriesEnding(memory) };
+): ClusterMeters {
+  const node = { ...emptyGauges, cpu: seriesEnding(cpu), memory: seriesEnding(memory) };
   return { minute, watched: node.cpu, byAddress: { [address]: node } };
 }

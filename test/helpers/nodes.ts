@@ -1,5 +1,11 @@
-import { type Loaded, lastValue } from '../../source/domain/loaded.ts';
-import { type Contact, type EtcdStatus, type FactValues, type NodeRecord, newNode } from '../../source/domain/node.ts';
+import { getLastValue, type Loaded } from '../../source/domain/loaded.ts';
+import {
+  type ContactStatus,
+  createNodeRecord,
+  type EtcdStatus,
+  type FactValues,
+  type NodeRecord,
+} from '../../source/domain/node.ts';
 
 /** The schematic of the nodes, with amd-ucode. */
 export const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
@@ -68,10 +74,10 @@ const healthyFacts: FactValues = {
   memory: { usedBytes: 8 * 1024 ** 3, totalBytes: 32 * 1024 ** 3 },
 };
 
-export const answeringContact: Contact = { state: 'answering', failures: 0, error: null, since: null };
+export const answeringContact: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };
 
 /** A contact that failed so many times with "no route to host". */
-export function failingContact(failures: number): Contact {
+export function failingContact(failures: number): ContactStatus {
   const message = 'dial tcp 192.168.1.103:50000: connect: no route to host';
   return { state: 'failing', failures, error: { kind: 'no-route', message, hint: null }, since: readAt };
 }
@@ -95,8 +101,8 @@ export function makeNode(
       isLoaded(value) ? value : { status: 'ok', value, at: readAt },
     ]),
   ) as unknown as NodeRecord['facts'];
-  const shown = { cpuPercent: rest.cpuPercent ?? null, memory: lastValue(loaded.memory) };
-  return { ...newNode(address, ['talosconfig']), contact: answeringContact, shown, ...rest, facts: loaded };
+  const shown = { cpuPercent: rest.cpuPercent ?? null, memory: getLastValue(loaded.memory) };
+  return { ...createNodeRecord(address, ['talosconfig']), contact: answeringContact, shown, ...rest, facts: loaded };
 }
 
 const members = { ryzen: 'a1', intel: 'a2', m1mac: 'a3' } as const;

@@ -1,7 +1,14 @@
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import type { Check, CheckId, Choices, ImageChoice, Plan, PlanInput } from '../../source/domain/preflight/plan.ts';
+import type {
+  Check,
+  CheckId,
+  ImageChoice,
+  PlanInput,
+  UpgradeChoices,
+  UpgradePlan,
+} from '../../source/domain/preflight/plan.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,
@@ -42,8 +49,8 @@ export function talosctl(version: string, minor: string | null = null, path = 't
 export function quietKubernetes(nodes: readonly NodeRecord[]): KubernetesReport {
   return {
     nodes: nodes.map((node) => ({
-      name: lastValue(node.facts.kubernetes)?.name ?? node.address,
-      cordoned: lastValue(node.facts.kubernetes)?.cordoned ?? false,
+      name: getLastValue(node.facts.kubernetes)?.name ?? node.address,
+      cordoned: getLastValue(node.facts.kubernetes)?.cordoned ?? false,
       ready: true,
     })),
     evictable: {},
@@ -66,7 +73,7 @@ function readCluster(nodes: readonly NodeRecord[]): ClusterSurvey {
 }
 
 /** To v1.13.9 in the order of the program, but for what is given. */
-export function makeChoices(choices: Partial<Choices> = {}): Choices {
+export function makeChoices(choices: Partial<UpgradeChoices> = {}): UpgradeChoices {
   return {
     target: { version: 'v1.13.9', image: null },
     order: 'controlplanes-first',
@@ -94,7 +101,7 @@ export const keptImage: ImageChoice = {
 };
 
 export interface InputOptions extends Partial<Omit<PlanInput, 'survey' | 'choices'>> {
-  readonly choices?: Partial<Choices>;
+  readonly choices?: Partial<UpgradeChoices>;
   /** Of every node, unless `surveys` has its address. */
   readonly survey?: Partial<NodeSurvey>;
   readonly surveys?: Readonly<Record<string, NodeSurvey>>;
@@ -133,14 +140,14 @@ export function makeInput(options: InputOptions = {}): PlanInput {
   };
 }
 
-const isControlPlane = ({ facts }: NodeRecord): boolean => lastValue(facts.machineType) === 'controlplane';
+const isControlPlane = ({ facts }: NodeRecord): boolean => getLastValue(facts.machineType) === 'controlplane';
 
 /** What `etcd members` lists, for nodes that tell their member. */
 export function membersOf(nodes: readonly NodeRecord[]) {
   return nodes.flatMap((node) => {
-    const id = lastValue(node.facts.etcdMemberId);
-    const hostname = lastValue(node.facts.hostname) ?? node.address;
-    const learner = lastValue(node.facts.etcdStatus)?.learner ?? false;
+    const id = getLastValue(node.facts.etcdMemberId);
+    const hostname = getLastValue(node.facts.hostname) ?? node.address;
+    const learner = getLastValue(node.facts.etcdStatus)?.learner ?? false;
     return id === null ? [] : [{ id, hostname, hosts: [node.address], clientHosts: [node.address], learner }];
   });
 }
@@ -188,7 +195,7 @@ export function workers(count: number, facts: FactOverrides = {}): readonly Node
   );
 }
 
-export function checkOf(plan: Plan, id: CheckId): Check {
+export function checkOf(plan: UpgradePlan, id: CheckId): Check {
   const check = plan.checks.find((one) => one.id === id);
   if (!check) throw new Error(`no check ${id}`);
   return check;

@@ -1,6 +1,6 @@
-import { releases as known, type Release, type ReleaseTable } from '../../source/domain/releases.ts';
+import { builtInReleases, type ReleaseTable, type TalosRelease } from '../../source/domain/releases.ts';
 
-const inAugust: Readonly<Record<string, Partial<Release>>> = {
+const inAugust: Readonly<Record<string, Partial<TalosRelease>>> = {
   '1.12': { latest: 'v1.12.11', tagged: '2026-08-05', kubernetes: 'v1.35.4' },
   '1.13': { latest: 'v1.13.9', tagged: '2026-08-18', kubernetes: 'v1.36.3' },
   '1.14': { latest: 'v1.14.0-rc.1', tagged: '2026-08-14', kubernetes: 'v1.37.0-rc.0' },
@@ -17,9 +17,9 @@ export const releases: ReleaseTable = {
   // So the Talos defaults are the newest patches of later minors.
   kubernetes: {
     date: '2026-08-31',
-    releases: known.kubernetes.releases.filter(({ minor }) => minor <= '1.28'),
+    releases: builtInReleases.kubernetes.releases.filter(({ minor }) => minor <= '1.28'),
   },
-  releases: known.releases
+  releases: builtInReleases.releases
     .filter(({ minor }) => minor !== '1.15')
     .map((release) => ({ ...release, ...inAugust[release.minor] })),
 };

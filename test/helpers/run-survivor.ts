@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { getCurrentStep } from '../../source/domain/run/turn.ts';
-import type { Condition, RunState } from '../../source/domain/run/types.ts';
+import type { NodeCondition, RunState } from '../../source/domain/run/types.ts';
 import { type Fault, parseFault } from '../../source/simulator/practice.ts';
 import type { JsonSnapshot } from '../../source/state/snapshot.ts';
 import { isRunning } from './program.ts';
@@ -212,7 +212,7 @@ function nodeOf(lab: RunPractice): string | null {
 }
 
 /** What brings a node that has failed on, by its condition. */
-async function mend(user: RunDriver, terminal: Terminal, condition: Condition): Promise<void> {
+async function mend(user: RunDriver, terminal: Terminal, condition: NodeCondition): Promise<void> {
   await user.sees('What you can do:');
   switch (condition) {
     case 'left cordoned':

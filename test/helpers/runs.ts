@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../source/domain/run/left-running.ts';
-import { advance, begin } from '../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../source/domain/run/machine.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../source/domain/run/types.ts';
 import type { RunProgress, RunView } from '../../source/state/run/run-view.ts';
 import type { RunSource } from '../../source/ui/core/screen.ts';
@@ -77,7 +77,7 @@ export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string 
   function send(event: RunEvent): boolean {
     const view = store.getState();
     if (view.kind !== 'ours') return false;
-    const next = advance(view.run.state, event).state;
+    const next = advanceRun(view.run.state, event).state;
     if (next === view.run.state) return false;
     store.setState({ ...view, run: { ...view.run, state: next } }, true);
     return true;
@@ -96,7 +96,7 @@ export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string 
     open: () => asked.push('open'),
     begin: () => {
       asked.push('begin');
-      store.setState({ kind: 'ours', run: progressOf(begin(homelabPlan).state) }, true);
+      store.setState({ kind: 'ours', run: progressOf(initRunState(homelabPlan).state) }, true);
       return null;
     },
     confirm: (ticket, typed) => {

@@ -1,5 +1,5 @@
-import { loading } from '../../source/domain/loaded.ts';
-import { type NodeRecord, newNode } from '../../source/domain/node.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { denied, failingContact, homelabNode, makeNode, ok, readAt } from './nodes.ts';
@@ -38,7 +38,7 @@ export function fleet(count: number): readonly NodeRecord[] {
         identity: `identity-${hostname}`,
         machineType: 'worker',
         etcdMemberId: null,
-        etcdStatus: loading,
+        etcdStatus: loadingState,
         kubernetes: { name: hostname, ready: isReady, cordoned: false },
         memory: { usedBytes: ((index * 7) % 100) * 1024 ** 3, totalBytes: 100 * 1024 ** 3 },
       },
@@ -89,10 +89,10 @@ export const states: Readonly<Record<string, ClusterState>> = {
       certificateNotAfter: readAt - 1440 * minute,
     },
   ),
-  empty: clusterOf([], { endpoint: null, clusterName: loading, etcdMembers: loading, answeredAt: {} }),
+  empty: clusterOf([], { endpoint: null, clusterName: loadingState, etcdMembers: loadingState, answeredAt: {} }),
   unread: clusterOf(
-    ['192.168.1.101', '192.168.1.102'].map((address) => newNode(address, ['talosconfig'])),
-    { clusterName: loading, etcdMembers: loading, endpoint: null, answeredAt: {} },
+    ['192.168.1.101', '192.168.1.102'].map((address) => createNodeRecord(address, ['talosconfig'])),
+    { clusterName: loadingState, etcdMembers: loadingState, endpoint: null, answeredAt: {} },
   ),
   late: clusterOf(homelabNodes, {
     answeredAt: Object.fromEntries(homelabNodes.map(({ address }) => [address, readAt - 7 * minute])),

@@ -1,4 +1,4 @@
-import { declaredSystems, judgeSystem } from '../../source/domain/storage/systems/all.ts';
+import { evaluateStorageSystem, supportedStorageSystems } from '../../source/domain/storage/systems/all.ts';
 import { ObjectField } from '../../source/domain/storage/systems/field.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { budgetSchema, nodeSchema, podSchema } from '../../source/kubernetes/schemas.ts';
@@ -222,14 +222,14 @@ export function storageOf(objects: readonly ApiObject[]): readonly StorageReadin
     budgets: at('/apis/policy/v1/poddisruptionbudgets').map((one) => budgetSchema.parse(one)),
     now: Date.now(),
   };
-  return declaredSystems
+  return supportedStorageSystems
     .filter(({ group }) => objects.some(({ apiVersion }) => apiVersion.startsWith(`${group}/`)))
     .map((system) => {
       const parsed = Object.entries(system.lists).map(([resource, { api, parse }]) => {
         const own = at(`${api ?? `/apis/${system.group}/${system.version}`}/${resource}`);
         return [resource, own.map((one) => parse(new ObjectField(one)))] as const;
       });
-      return judgeSystem(system, Object.fromEntries(parsed), core);
+      return evaluateStorageSystem(system, Object.fromEntries(parsed), core);
     });
 }
 

@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../source/domain/failure.ts';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { getPart, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
@@ -50,7 +50,7 @@ export const notTold = (kind: Failure['kind'], message: string): PartReading<unk
 /** The reading from now on stale. */
 export function stale({ loaded, ...rest }: PartReading<unknown>, message: string): PartReading<unknown> {
   const error = { kind: 'timeout', message, hint: null } as const;
-  return { ...rest, loaded: { status: 'stale', value: lastValue(loaded), at: readAt, error } };
+  return { ...rest, loaded: { status: 'stale', value: getLastValue(loaded), at: readAt, error } };
 }
 
 /**

@@ -1,22 +1,22 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { lastValue } from '../../source/domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../source/domain/node.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../source/domain/node.ts';
 import {
   type Check,
   type CheckId,
-  type Choices,
   checkIds,
   type NodePlan,
-  type Plan,
   type PlannedCommand,
   type PlannedStep,
+  type UpgradeChoices,
+  type UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
-import { type Finding, initialSurvey, type Survey } from '../../source/domain/preflight/survey.ts';
+import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';
 
-export const choices: Choices = makeChoices();
+export const choices: UpgradeChoices = makeChoices();
 
 export function finding(status: Finding['status'], reason: string, rest: Partial<Finding> = {}): Finding {
   const concerns = rest.address ? [rest.address] : [];
@@ -68,16 +68,16 @@ function upgraded(node: NodeRecord, index: number): NodePlan {
   const { address, facts } = node;
   return {
     address,
-    name: lastValue(facts.hostname) ?? address,
-    role: roleOfNode(node),
+    name: getLastValue(facts.hostname) ?? address,
+    role: getNodeRole(node),
     part: 'upgrade',
-    from: lastValue(facts.version)?.talosVersion ?? null,
+    from: getLastValue(facts.version)?.talosVersion ?? null,
     to: 'v1.13.9',
     image: keptImage,
     command: commandOf(address, ['upgrade', '--image', image, '--progress', 'plain', '--drain-timeout', '300s']),
     place: index === 2 ? 'etcd leader, last of the control planes' : null,
     meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes'],
-    confirmation: roleOfNode(node) === 'worker' ? 'y' : 'name',
+    confirmation: getNodeRole(node) === 'worker' ? 'y' : 'name',
   };
 }
 
@@ -98,7 +98,11 @@ function stepsOf(nodes: readonly NodePlan[]): readonly PlannedStep[] {
 }
 
 /** A plan as one would come of these choices, made by simple rules of its own: the pages draw whatever a plan says. */
-export function planFor(nodes: readonly NodeRecord[], chosen: Choices, checks: readonly Check[] = checksWith()): Plan {
+export function planFor(
+  nodes: readonly NodeRecord[],
+  chosen: UpgradeChoices,
+  checks: readonly Check[] = checksWith(),
+): UpgradePlan {
   const place = (address: string): number => {
     const by = [chosen.canary === address ? -1 : 0, chosen.sequence.indexOf(address)] as const;
     return by[0] < 0 ? -1 : by[1] < 0 ? 1000 : by[1];
@@ -128,7 +132,7 @@ export function planFor(nodes: readonly NodeRecord[], chosen: Choices, checks: r
 }
 
 export interface FakeUpgrade extends UpgradeSource {
-  readonly survey: StoreApi<Survey>;
+  readonly survey: StoreApi<PlanSurvey>;
   /** What was asked of it: start, stop, refresh, pulls. */
   readonly asked: readonly string[];
 }
@@ -154,13 +158,13 @@ const noRun: RunSource = {
 
 /** Gives the wizard plans, and notes what it asks for. */
 export function fakeUpgrade(
-  plan: (chosen: Choices, survey: Survey) => Plan,
-  defaults: Choices = choices,
+  plan: (chosen: UpgradeChoices, survey: PlanSurvey) => UpgradePlan,
+  defaults: UpgradeChoices = choices,
   commandLine: UpgradeSource['commandLine'] = null,
   run: RunSource = noRun,
 ): FakeUpgrade {
   const asked: string[] = [];
-  const survey = createStore<Survey>()(() => initialSurvey([{ path: 'talosctl', minor: null }]));
+  const survey = createStore<PlanSurvey>()(() => createEmptySurvey([{ path: 'talosctl', minor: null }]));
   return {
     survey,
     releases,

@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import { configurationFile } from '../../source/domain/apply/change.ts';
-import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import { configDescriptorPath } from '../../source/domain/apply/change.ts';
+import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts';
-import { noChoices } from '../../source/domain/preflight/plan.ts';
+import { defaultUpgradeChoices } from '../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
-import { releases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/releases.ts';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
-import { buildUpgradeRunPlan, powerRunPlan } from '../../source/domain/run/plan-run.ts';
+import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import { getCurrentStep } from '../../source/domain/run/turn.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
@@ -107,7 +107,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
     open(more, limits = { look: 15_000, members: 30_000 }) {
       const opened = openHands(feedLab, folder, {
         readKubernetes,
-        releases,
+        releases: builtInReleases,
         async evictPods(_, name) {
           if (stuck.length === 0) drained.push(name);
           return stuck.map((pod) => ({ pod, refusal: 'its disruption budget' }));
@@ -126,7 +126,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
           file: program,
           arguments: [...command, '-e', endpoint, '-n', node],
           environment: {},
-          hasInput: command.includes(configurationFile),
+          hasInput: command.includes(configDescriptorPath),
         }),
         audit: openAudit(folder),
         isReadOnly: false,
@@ -194,9 +194,9 @@ export async function applyRun(
   const addresses = only ?? selectNodes(lab.state().nodes).map(({ address }) => address);
   const request: PowerRequest = { task, addresses, overrides: [] };
   if (task.kind === 'apply') await passUntil(configurations.make(task, addresses, never), stepMs);
-  const input = planInput(lab.state(), surveyStore.getState(), noChoices, releases, Date.now());
-  const made = makePowerPlan(input, request);
-  const plan = powerRunPlan(made, input, options);
+  const input = planInput(lab.state(), surveyStore.getState(), defaultUpgradeChoices, builtInReleases, Date.now());
+  const made = buildPowerPlan(input, request);
+  const plan = buildPowerRunPlan(made, input, options);
   if (plan) return plan;
   throw new Error(JSON.stringify(made.checks.filter(({ status }) => status !== 'passed')));
 }
@@ -216,8 +216,8 @@ export async function talosRun(
   leftOut: readonly string[] = [],
 ): Promise<RunPlan> {
   await readAll(lab, program);
-  const choices = { ...noChoices, leftOut, target: { version: target, image: null } };
-  const input = planInput(lab.state(), program.surveyStore.getState(), choices, releases, Date.now());
+  const choices = { ...defaultUpgradeChoices, leftOut, target: { version: target, image: null } };
+  const input = planInput(lab.state(), program.surveyStore.getState(), choices, builtInReleases, Date.now());
   const made = makePlan(input);
   const plan = buildUpgradeRunPlan(made, input, options);
   if (plan) return plan;

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteLine, quoteRemoteWord } from '../../source/domain/shell-quote.ts';
+import { quoteRemoteCommand, quoteRemoteWord } from '../../source/domain/shell-quote.ts';
 
 const shells = ['sh', 'bash', 'zsh', 'fish', 'csh'];
 const isThere = (shell: string): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;
@@ -22,7 +22,7 @@ const wordFor = (shell: string) =>
 /** The words as a program gets them. */
 function readBack(shell: string, words: readonly string[]): unknown {
   const print = 'process.stdout.write(JSON.stringify(process.argv.slice(1)))';
-  const line = quoteLine([process.execPath, '-e', print, '--', ...words]);
+  const line = quoteRemoteCommand([process.execPath, '-e', print, '--', ...words]);
   return JSON.parse(execFileSync(shell, ['-c', line], { encoding: 'utf8' }));
 }
 
@@ -42,7 +42,7 @@ it.skipIf(!isThere('zsh'))('zsh does not take a word for the path of a program',
 });
 
 it('leaves alone what needs nothing, and refuses what no argument can have', () => {
-  expect(quoteLine(['talosctl', '-n', '192.168.1.101,fd00::1', 'get', 'members'])).toBe(
+  expect(quoteRemoteCommand(['talosctl', '-n', '192.168.1.101,fd00::1', 'get', 'members'])).toBe(
     'talosctl -n 192.168.1.101,fd00::1 get members',
   );
   expect(() => quoteRemoteWord('a\0b')).toThrow('NUL');

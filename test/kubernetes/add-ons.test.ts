@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { planDrain } from '../../source/domain/actions/plan-node-object.ts';
-import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
-import { releasedPods } from '../../source/domain/preflight/drain-waits.ts';
+import { listOperatorHeldPods } from '../../source/domain/preflight/drain-waits.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { resetVar, rollback } from '../domain/run/power-lab.ts';
@@ -40,7 +40,7 @@ async function plansWith(objects: readonly ApiObject[], forbidden: string | null
     ...plain,
     survey: { ...plain.survey, cluster: { ...plain.survey.cluster, kubernetes: ok(report) } },
   };
-  const power = (task: PowerTask) => makePowerPlan(input, { task, addresses: [address], overrides: [] });
+  const power = (task: PowerTask) => buildPowerPlan(input, { task, addresses: [address], overrides: [] });
   return { report, input, power, upgrade: makePlan(input) };
 }
 
@@ -143,7 +143,7 @@ describe('a virtual machine', () => {
     async (strategy) => {
       const { upgrade, power, report } = await plansWith([...machine(strategy, true), budget]);
       expect([...linesOf(upgrade, 'drain'), ...linesOf(power(drained), 'kubernetes')]).toEqual([]);
-      expect(releasedPods(report, 'cp-1')).toEqual([{ pod: 'vms/launcher', operator: 'KubeVirt' }]);
+      expect(listOperatorHeldPods(report, 'cp-1')).toEqual([{ pod: 'vms/launcher', operator: 'KubeVirt' }]);
     },
   );
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse, parseDocument } from 'yaml';
 import { planKubeconfig } from '../../source/domain/kubeconfig/plan-kubeconfig.ts';
-import type { Wishes } from '../../source/domain/kubeconfig/types.ts';
+import type { KubeconfigWriteOptions } from '../../source/domain/kubeconfig/types.ts';
 import { parseClusterKubeconfig } from '../../source/kubernetes/kubeconfig-merge.ts';
 import { kubeconfigOf } from '../helpers/api-server.ts';
 import { failureOf } from './lab.ts';
@@ -9,17 +9,17 @@ import { failureOf } from './lab.ts';
 const server = 'https://192.168.1.101:6443';
 const secret = 'bm90LWEtc2VjcmV0';
 const offer = parseClusterKubeconfig(kubeconfigOf({ server, client: null, authority: null, token: secret }));
-const wishes: Wishes = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
+const wishes: KubeconfigWriteOptions = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
 
 /** The file as it would be written. @throws AppError where it is not */
-function merged(before: string | null, wanted: Partial<Wishes> = {}): string {
+function merged(before: string | null, wanted: Partial<KubeconfigWriteOptions> = {}): string {
   const summary = before === null ? null : offer.summarise(before);
   const plan = planKubeconfig(offer.offered, summary, { ...wishes, ...wanted });
   if (plan.blocked !== null) throw new Error(plan.blocked);
   return offer.merged(before, plan);
 }
 
-const refusal = (before: string, wanted: Partial<Wishes> = {}) =>
+const refusal = (before: string, wanted: Partial<KubeconfigWriteOptions> = {}) =>
   failureOf(Promise.resolve().then(() => merged(before, wanted)));
 
 const own = `# of my own

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { podsCheck } from '../../source/domain/doctor/kubernetes.ts';
+import { checkPodStartFailures } from '../../source/domain/doctor/kubernetes.ts';
 import { listPodWarnings } from '../../source/kubernetes/list-warnings.ts';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 
@@ -40,7 +40,7 @@ it('knows pods that have waited for their image for longer than Kubernetes keeps
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 10_000 };
   const value = await listPodWarnings(kubeconfig, limits);
-  expect(podsCheck({ status: 'ok', value, at: now }, now).findings).toMatchObject([
+  expect(checkPodStartFailures({ status: 'ok', value, at: now }, now).findings).toMatchObject([
     {
       text: 'Pod Security refuses pods in the namespace storage',
       since: Date.parse('2026-12-21T11:00:00Z'),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { podPlaces, reportDisruptions } from '../../source/domain/preflight/disruptions.ts';
+import { buildDisruptionReport, getPodDestinations } from '../../source/domain/preflight/disruptions.ts';
 import { nodeSchema, podSchema } from '../../source/kubernetes/schemas.ts';
 
 const nodes = ['a', 'b', 'c'].map((name) =>
@@ -28,6 +28,6 @@ it.each([
     spec: { nodeName: 'a', ...spec },
     status: { phase: 'Running' },
   });
-  const places = podPlaces(reportDisruptions({ nodes, pods: [pod], budgets: [] }), 'a');
+  const places = getPodDestinations(buildDisruptionReport({ nodes, pods: [pod], budgets: [] }), 'a');
   expect(places).toEqual({ nodes: count, stuck: count === 0 ? 1 : 0 });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { storageProblem } from '../../source/domain/storage/obstacles.ts';
+import { getStorageReadProblem } from '../../source/domain/storage/obstacles.ts';
 import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
@@ -98,7 +98,7 @@ describe('reading the storage', () => {
       const { storage } = await open((request, response) =>
         serve(request, response.setHeader('date', `Wed, 01 Jan 2020 ${time} GMT`)),
       );
-      return (await storage()).map(storageProblem);
+      return (await storage()).map(getStorageReadProblem);
     };
     expect(await problemAt('10:01:00')).toEqual([null]);
     expect(await problemAt('11:00:00')).toEqual([expect.stringContaining('too old')]);

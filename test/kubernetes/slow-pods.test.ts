@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportDisruptions } from '../../source/domain/preflight/disruptions.ts';
+import { buildDisruptionReport } from '../../source/domain/preflight/disruptions.ts';
 import { podSchema } from '../../source/kubernetes/schemas.ts';
 
 const pod = (name: string, kind: string, terminationGracePeriodSeconds?: number) =>
@@ -16,7 +16,7 @@ it('reports the evicted pods whose grace period is longer than the default', () 
     pod('old', 'ReplicaSet'),
     pod('agent', 'DaemonSet', 600),
   ];
-  expect(reportDisruptions({ nodes: [], pods, budgets: [] }).slow).toEqual([
+  expect(buildDisruptionReport({ nodes: [], pods, budgets: [] }).slow).toEqual([
     { node: 'intel', pod: 'data/shop-1', seconds: 1800 },
   ]);
 });

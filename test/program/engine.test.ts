@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import { startEngine, whenWhole } from '../../source/program/engine.ts';
 import { getSearchedPathsIfMissing } from '../../source/program/find.ts';
 import type { Transport } from '../../source/program/way.ts';
@@ -79,7 +79,7 @@ it('asks the workers of a large cluster less for a snapshot, and knows the same 
   const [brief, whole] = [await readOnce(fleetScenario(110, now), true), await readOnce(fleetScenario(110, now))];
   const known = ({ read }: typeof brief) =>
     read.map(({ facts }) =>
-      [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) => lastValue<unknown>(one)),
+      [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) => getLastValue<unknown>(one)),
     );
   const asked = ({ calls }: typeof brief, type: string) =>
     calls.filter(({ text }) => text.includes(type)).flatMap(({ text }) => text.split(',')).length;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { type NodeRecord, newNode } from '../../source/domain/node.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import { toKeep } from '../../source/program/remembered.ts';
 import { readRemembered, writeRemembered } from '../../source/program/remembered-file.ts';
 import { initialCluster } from '../../source/state/cluster.ts';
@@ -16,7 +16,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const named = (address: string, hostname: string | null): NodeRecord => ({
-  ...newNode(address, ['talosconfig']),
+  ...createNodeRecord(address, ['talosconfig']),
   announced: { hostname, role: 'worker', addresses: [] },
 });
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { withDrainFirst } from '../../source/domain/run/drain-first.ts';
-import { advance, begin } from '../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../source/domain/run/machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
@@ -40,10 +40,10 @@ async function startDrain(command = byTalosctl) {
   const node = runNode(name, homelabNode(name).address);
   const { address } = node;
   const found = foundAt(address);
-  let state: RunState = { ...begin(runPlan({ nodes: [node] })).state, phase: 'checking' };
+  let state: RunState = { ...initRunState(runPlan({ nodes: [node] })).state, phase: 'checking' };
   const asked = withDrainFirst(state, 'upgrade', { ...found, command: { ...found.command, command } }, report, name);
-  ({ state } = advance(state, { type: 'checked', address, ticket: state.ticket, blocked: [], found: asked }));
-  ({ state } = advance(state, { type: 'confirmed', address, ticket: state.ticket, typed: name }));
+  ({ state } = advanceRun(state, { type: 'checked', address, ticket: state.ticket, blocked: [], found: asked }));
+  ({ state } = advanceRun(state, { type: 'confirmed', address, ticket: state.ticket, typed: name }));
 
   const surveyStore = createSurveyStore([]);
   surveyStore.setState((survey) => ({

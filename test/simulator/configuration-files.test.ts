@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { placeText } from '../../source/domain/drift/difference.ts';
-import { nodeDrift } from '../../source/domain/drift/node-drift.ts';
+import { formatConfigLocation } from '../../source/domain/drift/difference.ts';
+import { computeNodeDrift } from '../../source/domain/drift/node-drift.ts';
 import type { Action } from '../../source/simulator/actions.ts';
 import { livedInFleet } from '../../source/simulator/clusters.ts';
 import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
@@ -29,9 +29,10 @@ async function differences(scenario: Scenario, fileOf: (hostname: string) => str
       kubernetes: node.kubernetesVersion,
       schematic: node.schematic,
     };
-    const drift = 'documents' in folder ? nodeDrift(folder.documents, { active, disk }, running, () => null) : null;
+    const drift =
+      'documents' in folder ? computeNodeDrift(folder.documents, { active, disk }, running, () => null) : null;
     expect(drift).toMatchObject({ isThisCluster: true, pending: null });
-    const said = drift?.differences.map((one) => `${placeText(one)}: ${one.folder} → ${one.node}`);
+    const said = drift?.differences.map((one) => `${formatConfigLocation(one)}: ${one.folder} → ${one.node}`);
     return [node.hostname, said ?? []] as const;
   });
   return Object.fromEntries(found.filter(([, said]) => said.length > 0));

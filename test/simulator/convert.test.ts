@@ -2,9 +2,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { derivedChanges } from '../../source/domain/apply/derived.ts';
-import { derivedValues } from '../../source/domain/apply/derived-values.ts';
-import { comparedTypes, derivedFrom, diffDerivedValues } from '../../source/domain/convert/derived.ts';
+import { describeDerivedChanges } from '../../source/domain/apply/derived.ts';
+import { collectDerivedValues } from '../../source/domain/apply/derived-values.ts';
+import {
+  comparedResourceLabels,
+  diffDerivedValues,
+  extractDerivedValues,
+} from '../../source/domain/convert/derived.ts';
 import { convertFolder } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { upgradedScenario } from '../../source/simulator/clusters.ts';
@@ -60,18 +64,20 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     return printed.map(({ metadata: { id }, spec }) => ({ id, spec }));
   };
   const derived = async () => {
-    const all = Object.keys(comparedTypes).map(async (type) => derivedFrom(type, await get(type), (secret) => secret));
+    const all = Object.keys(comparedResourceLabels).map(async (type) =>
+      extractDerivedValues(type, await get(type), (secret) => secret),
+    );
     return Object.assign({}, ...(await Promise.all(all))) as Readonly<Record<string, string>>;
   };
   const before = await derived();
   expect(Object.values(before)).toContain('262144');
   bench.files.set('new.yaml', file?.change?.after ?? '');
-  const pods = async () => derivedValues('staticpods', await get('staticpods'));
+  const pods = async () => collectDerivedValues('staticpods', await get('staticpods'));
   const oldPods = await pods();
   bench.pass(1);
   expect(await bench.run(`apply-config -n ${node} -f new.yaml`)).toMatchObject({ exitCode: 0 });
   bench.pass(1);
-  expect(derivedChanges([oldPods, oldPods], await pods())).toContain(
+  expect(describeDerivedChanges([oldPods, oldPods], await pods())).toContain(
     'static pod kube-apiserver spec.volumes[ca-roots].hostPath.path: none → /etc/ssl/certs',
   );
   await bench.run(`reboot -n ${node} --wait=false`);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Folder, Usage } from '../../source/domain/tabs/files.ts';
+import type { DiskUsageTree, FolderListing } from '../../source/domain/tabs/files.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { parseDiskUsage, parseFolderListing } from '../../source/talosctl/parse/files.ts';
@@ -12,13 +12,13 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   aged: { ...agedScenario(start), life: true },
 };
 
-async function list(path: string, scenario: Scenario, now = start): Promise<Folder | undefined> {
+async function list(path: string, scenario: Scenario, now = start): Promise<FolderListing | undefined> {
   const node = scenario.nodes[0]?.address ?? '';
   const { stdout } = await simulate(`list -l ${path} -n ${node}`, { scenario, now });
   return parseFolderListing(stdout, [node], () => true, now).values.get(node);
 }
 
-async function usage(path: string, scenario: Scenario): Promise<Usage | undefined> {
+async function usage(path: string, scenario: Scenario): Promise<DiskUsageTree | undefined> {
   const node = scenario.nodes[0]?.address ?? '';
   const { stdout } = await simulate(`usage -d 4 ${path} -n ${node}`, { scenario });
   return parseDiskUsage(stdout, [node], () => true, start).values.get(node);

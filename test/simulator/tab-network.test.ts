@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkAddress } from '../../source/domain/address.ts';
 import { type Connection, isListening } from '../../source/domain/tabs/connections.ts';
-import type { DeviceCounters, Link, Route } from '../../source/domain/tabs/network.ts';
+import type { DeviceCounters, NetworkLink, NetworkRoute } from '../../source/domain/tabs/network.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
@@ -26,7 +26,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
   const nodes = scenario.nodes.filter((_one, at, { length }) => at < 3 || at === length - 1);
 
   it.each(nodes)('$hostname tells its links, and what goes through them', async ({ address }) => {
-    const links = await read<readonly Link[]>('links', address, scenario);
+    const links = await read<readonly NetworkLink[]>('links', address, scenario);
     const own = links.find(({ masterIndex, product }) => product !== null && masterIndex === null);
     const bond = links.find(({ kind }) => kind === 'bond');
     expect(own ?? bond).toBeDefined();
@@ -41,10 +41,10 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
   });
 
   it.each(nodes)('$hostname has its address and a way out on one of its links', async ({ address }) => {
-    const names = (await read<readonly Link[]>('links', address, scenario)).map(({ name }) => name);
+    const names = (await read<readonly NetworkLink[]>('links', address, scenario)).map(({ name }) => name);
     const addresses = await read<readonly LinkAddress[]>('addresses', address, scenario);
     const own = addresses.find((one) => one.address === `${address}/24`);
-    const routes = await read<readonly Route[]>('routes', address, scenario);
+    const routes = await read<readonly NetworkRoute[]>('routes', address, scenario);
     expect(routes.find(({ destination }) => destination === null)?.link).toBe(own?.link);
     for (const { link } of [...addresses, ...routes]) expect(names).toContain(link);
     expect(await read('resolvers', address, scenario)).toMatchObject({

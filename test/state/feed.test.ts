@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import { type Fault, homelab } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
 import { selectEtcd, selectVerdict } from '../../source/state/selectors.ts';
@@ -119,8 +119,8 @@ describe.each([
         expect(contact(address).error?.message).toBeTruthy();
       } else {
         expect(contact(address).state).toBe('answering');
-        expect(lastValue(lab.node(address).facts.services)).toHaveLength(11);
-        expect(lastValue(lab.node(address).facts.version)?.talosVersion).toBe('v1.13.1');
+        expect(getLastValue(lab.node(address).facts.services)).toHaveLength(11);
+        expect(getLastValue(lab.node(address).facts.version)?.talosVersion).toBe('v1.13.1');
       }
     }
   });
@@ -129,7 +129,7 @@ describe.each([
     lab = startLab({ faults: [on(fault, ryzen)], endpoints: [ryzen, intel] });
     await pass(3 * second);
     expect(lab.state().endpoint).toBe(intel);
-    expect(lastValue(lab.node(m1mac).facts.services)).toHaveLength(11);
+    expect(getLastValue(lab.node(m1mac).facts.services)).toHaveLength(11);
   });
 
   it('it is unhealthy after two tries, and well again when it comes back', async () => {
@@ -152,7 +152,7 @@ describe('a node that goes away later', () => {
     await pass(10 * second);
     lab.runner.fault(on(fault, ryzen));
     await pass(20 * second);
-    expect(lastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
+    expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
     expect(selectVerdict(lab.node(ryzen)).health).toBe('unhealthy');
     const before = Date.now();
     await pass(30 * second);
@@ -242,7 +242,7 @@ describe('faults of the answers', () => {
     await pass(5 * second);
     lab.runner.fault(on('garbage', null));
     await pass(30 * second);
-    expect(lastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
+    expect(getLastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
     lab.runner.clear();
     await pass(40 * second);
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
@@ -318,7 +318,7 @@ describe('what the view itself has lost', () => {
     broke = true;
     await pass(minute);
     expect(selectVerdict(lab.node(ryzen)).health).toBe('unknown');
-    expect(lastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
+    expect(getLastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
   });
 });
 
@@ -332,7 +332,7 @@ describe('etcd’s own list', () => {
           : answer(),
     });
     await pass(5 * second);
-    expect(lastValue(lab.state().etcdMembers)).toHaveLength(3);
+    expect(getLastValue(lab.state().etcdMembers)).toHaveLength(3);
     const asked = () => lab.runner.calls.filter(({ text }) => text.startsWith('etcd members')).length;
     const before = asked();
     await pass(minute);
@@ -355,7 +355,7 @@ describe('a member that leaves etcd', () => {
       },
     });
   };
-  const members = () => lastValue(lab.state().etcdMembers)?.length;
+  const members = () => getLastValue(lab.state().etcdMembers)?.length;
 
   it('with its machine is not counted as lost for long', async () => {
     start();

@@ -3,17 +3,21 @@ import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
-import { type FindingName, findingKinds, healthWith } from '../../source/domain/finding-kinds.ts';
+import { type FindingName, findingRulesByName, getImpliedHealth } from '../../source/domain/finding-kinds.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/node.ts';
-import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { listDisturbances, observeCluster } from '../../source/domain/run/disturbances.ts';
-import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
+import { assessNewFaults, recordExistingFaults } from '../../source/domain/run/faults.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
-import { buildWorkloadReading, findWorkloadRegressions, noteWorkloads } from '../../source/domain/run/workloads.ts';
-import { watchSpells } from '../../source/domain/timeline/observe.ts';
+import {
+  buildWorkloadReading,
+  findWorkloadRegressions,
+  recordWorkloadBaseline,
+} from '../../source/domain/run/workloads.ts';
+import { trackPeriods } from '../../source/domain/timeline/observe.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { publishProblems } from '../../source/state/doctor/publish.ts';
@@ -119,7 +123,7 @@ const recordOf = (cluster: ClusterState, name: Name) => cluster.nodes.byId[addre
 function plans({ cluster }: Examined, name: Name) {
   const nodes = selectNodes(cluster.nodes);
   const base = makeInput({ nodes, problems: selectProblems(cluster) });
-  const report = lastValue(base.survey.cluster.kubernetes) ?? expect.unreachable();
+  const report = getLastValue(base.survey.cluster.kubernetes) ?? expect.unreachable();
   const apiServers = ok(
     nodes.map(
       (one) =>
@@ -133,14 +137,14 @@ function plans({ cluster }: Examined, name: Name) {
   );
   const kubernetes = ok({
     ...report,
-    nodes: nodes.flatMap(({ facts }) => lastValue(facts.kubernetes) ?? []),
+    nodes: nodes.flatMap(({ facts }) => getLastValue(facts.kubernetes) ?? []),
   });
   const input = {
     ...base,
     survey: { ...base.survey, cluster: { ...base.survey.cluster, apiServers, kubernetes } },
   };
   const other = addresses[name === 'ryzen' ? 'intel' : 'ryzen'];
-  const reboot = makePowerPlan(input, {
+  const reboot = buildPowerPlan(input, {
     task: { kind: 'reboot', mode: 'default', drain: true },
     addresses: [other],
     overrides: [],
@@ -158,9 +162,9 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   const { machineStatus, services, kubernetes } = record.facts;
   const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
   const reported = {
-    machineStatus: lastValue(machineStatus) ?? undefined,
-    services: lastValue(services) ?? undefined,
-    kubernetes: lastValue(kubernetes),
+    machineStatus: getLastValue(machineStatus) ?? undefined,
+    services: getLastValue(services) ?? undefined,
+    kubernetes: getLastValue(kubernetes),
   };
   const seen = buildObservation({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
   const readingOf = (one: NodeRecord) =>
@@ -178,8 +182,10 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
-    ...findWorkloadRegressions(noteWorkloads(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
-    ...judgeFaults(noteFaults(before), after, true).problems,
+    ...findWorkloadRegressions(recordWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(
+      ({ text }) => text,
+    ),
+    ...assessNewFaults(recordExistingFaults(before), after, true).problems,
   ];
 }
 
@@ -195,10 +201,10 @@ function tabOf({ cluster }: Examined, name: Name): string {
 
 function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
   const { cluster } = now;
-  const row = findingKinds[problem.name];
+  const row = findingRulesByName[problem.name];
   const header = selectClusterVerdict(cluster);
   expect(getHealthSeverity(header.health), 'header').toBeGreaterThanOrEqual(
-    Math.min(getHealthSeverity(healthWith(problem)), getHealthSeverity('degraded')),
+    Math.min(getHealthSeverity(getImpliedHealth(problem)), getHealthSeverity('degraded')),
   );
   expect(header.reasons.join(), 'header').toContain(name);
   const checks = [...selectTalosChecks(cluster), ...otherProblemChecks(cluster)];
@@ -224,7 +230,10 @@ it.each([
   ['cordon', (name: Name) => ({ kubernetes: { name, ready: true, cordoned: true } })],
   ['reboots', status({ ready: true, bootMarker: iso(1) })],
 ] as const)('%s pauses a run, as its row says', (kind, facts) => {
-  expect([pausesRun(examined({ intel: { kind, facts } })), findingKinds[kind].duringRun]).toEqual([true, 'pause']);
+  expect([pausesRun(examined({ intel: { kind, facts } })), findingRulesByName[kind].duringRun]).toEqual([
+    true,
+    'pause',
+  ]);
 });
 
 it('the rules do not run again for a load sample, unless it shows full memory', () => {
@@ -243,7 +252,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
   (kind, fault) => {
     const now = examined({ intel: fault });
     expectNamed(now, 'intel', problemOn(now, 'intel', kind) ?? expect.unreachable('the doctor does not find it'));
-    const row = findingKinds[kind];
+    const row = findingRulesByName[kind];
     expect(verdictOn(now, 'intel').length > 0).toBe(row.afterStep !== 'ignore');
     expect(pausesRun(now)).toBe(row.duringRun === 'pause');
     if (row.beforeDown === 'warn')
@@ -259,7 +268,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
       problem: null,
       causes,
     };
-    expect(watchSpells(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
+    expect(trackPeriods(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
   },
 );
 

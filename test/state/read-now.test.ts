@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../helpers/feed-lab.ts';
 
@@ -63,7 +63,7 @@ describe('everything, now', () => {
     const work = lab.feed.readNow(never);
     await vi.advanceTimersByTimeAsync(1000);
     await work;
-    expect(lastValue(lab.node(intel).facts.kubernetes)?.cordoned).toBe(true);
+    expect(getLastValue(lab.node(intel).facts.kubernetes)?.cordoned).toBe(true);
   });
 
   it('takes a node that goes down for silent after two tries', async () => {
@@ -108,12 +108,12 @@ describe('everything, now', () => {
 
 it('what somebody else has read is as good: of a node that has booted all is read', async () => {
   await begin();
-  const before = lastValue(lab.node(intel).facts.machineStatus);
+  const before = getLastValue(lab.node(intel).facts.machineStatus);
   if (!before) throw new Error('not read');
   const callsOf = () => lab.runner.calls.filter(({ text }) => text.startsWith('get hostname')).length;
   const calls = callsOf();
   lab.feed.note('machineStatus', new Map([[intel, { ...before, bootMarker: 'another' }]]));
-  expect(lastValue(lab.node(intel).facts.machineStatus)?.bootMarker).toBe('another');
+  expect(getLastValue(lab.node(intel).facts.machineStatus)?.bootMarker).toBe('another');
   await vi.advanceTimersByTimeAsync(5000);
   expect(callsOf()).toBeGreaterThan(calls);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../source/domain/loaded.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
 import {
   selectEtcd,
   selectIsVirtual,
@@ -49,7 +49,7 @@ describe('the endpoint in use', () => {
   });
 
   it('is not judged before the members are known, or with discovery off', () => {
-    for (const unread of [loading, ok([])]) {
+    for (const unread of [loadingState, ok([])]) {
       const state = clusterOf(homelabNodes, { endpoint: '192.168.1.100', members: unread });
       expect(selectIsVirtual(state)).toBe(false);
     }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { getConfigTrustStatus } from '../../source/config/trust.ts';
-import { hasSucceeded } from '../../source/domain/run/turn.ts';
+import { hasRunSucceeded } from '../../source/domain/run/turn.ts';
 import { openAudit } from '../../source/state/audit.ts';
 import { findRun } from '../../source/state/run/find-run.ts';
 import { journalFiles, readJournal } from '../../source/state/run/journal.ts';
@@ -75,5 +75,5 @@ it('replays a journal of version 4 to its end, without the final check of later 
   const record = readJournal('test/fixtures/journals/version-4.jsonl');
   if (!record) throw new Error('no journal');
   const { state } = replayTrack(record.plan, record.entries);
-  expect([record.plan.storage?.systems[0]?.id, hasSucceeded(state)]).toEqual(['longhorn', true]);
+  expect([record.plan.storage?.systems[0]?.id, hasRunSucceeded(state)]).toEqual(['longhorn', true]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type CpuSample, type Memory, type NodeRecord, nodeName } from '../../source/domain/node.ts';
+import { type CpuSample, type MemoryUsage, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { applyReading } from '../../source/state/updates.ts';
 import { clusterOf } from '../helpers/cluster.ts';
@@ -17,7 +17,7 @@ function readCpu(state: ClusterState, ...samples: readonly CpuSample[]): Cluster
 }
 
 const readMemory = (state: ClusterState, usedBytes: number): ClusterState => {
-  const memory: Memory = { usedBytes, totalBytes: 100 * gibibyte };
+  const memory: MemoryUsage = { usedBytes, totalBytes: 100 * gibibyte };
   return applyReading(state, 'memory', new Map([[address, memory]]), new Map(), readAt);
 };
 

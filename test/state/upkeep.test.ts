@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { loading } from '../../source/domain/loaded.ts';
-import { isForeignEndpoint } from '../../source/domain/own-endpoint.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import { isNonNodeEndpoint } from '../../source/domain/own-endpoint.ts';
 import { createClock } from '../../source/state/clock.ts';
 import { createEndpoints } from '../../source/state/endpoints.ts';
 import { applyReplaced, onRenewal } from '../../source/state/replaced.ts';
@@ -135,7 +135,7 @@ describe('endpoints', () => {
     ['127.0.0.1', false],
     ['[::1]:50000', false],
   ])('%s is no node’s own: %s', (endpoint, isForeign) => {
-    expect(isForeignEndpoint(endpoint, nodes, [])).toBe(isForeign);
+    expect(isNonNodeEndpoint(endpoint, nodes, [])).toBe(isForeign);
   });
 });
 
@@ -194,7 +194,7 @@ describe('reasons to begin a stream again', () => {
 
   it('are not the first reading of the boot that the node is in', () => {
     const [, intel] = homelabNodes;
-    const unread = { ...intel, facts: { ...intel.facts, machineStatus: loading } };
+    const unread = { ...intel, facts: { ...intel.facts, machineStatus: loadingState } };
     const store = createClusterStore(clusterOf([unread]));
     let count = 0;
     onRenewal(store, intel.address, () => count++);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { dataOn } from '../../source/domain/deploy/machine.ts';
+import { describeDiskContents } from '../../source/domain/deploy/machine.ts';
 import type { LocalProgram } from '../../source/talosctl/child.ts';
 import { createMaintenanceClient } from '../../source/talosctl/maintenance.ts';
 import { readRecordings } from '../helpers/recordings.ts';
@@ -94,7 +94,7 @@ describe('a machine in maintenance mode', () => {
   it('does not take unreadable partitions for an empty disk', async () => {
     const { disks, unread } = await readWith(/^discoveredvolumes/, () => ({ stdout: 'what?' }));
     expect(unread.map(({ part }) => part)).toEqual(['partitions']);
-    expect(disks.map(dataOn)).toEqual(['contents unknown']);
+    expect(disks.map(describeDiskContents)).toEqual(['contents unknown']);
   });
 
   it('names every part that is not understood, and none that is absent', async () => {

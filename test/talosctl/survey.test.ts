@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SurveyFact } from '../../source/domain/preflight/survey.ts';
+import type { NodeSurveyKey } from '../../source/domain/preflight/survey.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import { readTalosctlVersion } from '../../source/talosctl/program-version.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
@@ -9,7 +9,7 @@ import { readRecordings } from '../helpers/recordings.ts';
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const all = [ryzen, intel, m1mac];
 const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
-const facts: readonly SurveyFact[] = [
+const facts: readonly NodeSurveyKey[] = [
   'security',
   'configuration',
   'systemImages',

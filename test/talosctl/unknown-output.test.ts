@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FactName } from '../../source/domain/node.ts';
-import type { SurveyFact } from '../../source/domain/preflight/survey.ts';
+import type { NodeSurveyKey } from '../../source/domain/preflight/survey.ts';
 import { createTalosClient, type TalosClient } from '../../source/talosctl/client.ts';
 import { initialWatchParserState, parseWatchChunk } from '../../source/talosctl/parse/any-resource.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
@@ -36,7 +36,7 @@ const facts: Record<FactName, 0> = {
   cpu: 0,
   memory: 0,
 };
-const surveys: Record<SurveyFact, 0> = {
+const surveys: Record<NodeSurveyKey, 0> = {
   security: 0,
   configuration: 0,
   kernelArguments: 0,

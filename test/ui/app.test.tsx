@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { loading } from '../../source/domain/loaded.ts';
-import { newNode, unasked } from '../../source/domain/node.ts';
+import { loadingState } from '../../source/domain/loaded.ts';
+import { createNodeRecord, initialContact } from '../../source/domain/node.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -29,8 +29,8 @@ const degraded = clusterOf([
   homelabNode('m1mac', {}, { contact: failingContact(2) }),
 ]);
 const unread = clusterOf(
-  ['192.168.1.101', '192.168.1.102'].map((address) => newNode(address, ['talosconfig'])),
-  { clusterName: loading, etcdMembers: loading, endpoint: null, answeredAt: {} },
+  ['192.168.1.101', '192.168.1.102'].map((address) => createNodeRecord(address, ['talosconfig'])),
+  { clusterName: loadingState, etcdMembers: loadingState, endpoint: null, answeredAt: {} },
 );
 const wide = clusterOf([
   makeNode('192.168.1.101', { hostname: '节点一号', services: failedKubelet.services }),
@@ -87,7 +87,7 @@ describe('a node without an answer', () => {
       since: readAt,
     } as const;
     const { lastFrame, press } = await renderApp(
-      clusterOf([homelabNode('ryzen'), makeNode('192.168.1.103', { machineStatus: loading }, { contact })]),
+      clusterOf([homelabNode('ryzen'), makeNode('192.168.1.103', { machineStatus: loadingState }, { contact })]),
     );
     expect(lastFrame()).toContain('○ no response yet');
     await press('G');
@@ -201,10 +201,10 @@ describe('a long list', () => {
         hostname: `worker-${index + 1}`,
         machineType: 'worker',
         etcdMemberId: null,
-        etcdStatus: loading,
+        etcdStatus: loadingState,
       }),
     ),
-    { etcdMembers: loading },
+    { etcdMembers: loadingState },
   );
 
   it('shows the part around the cursor, and says which', async () => {
@@ -223,6 +223,6 @@ describe('a node nobody has asked', () => {
     const { lastFrame } = await renderApp(unread);
     expect(lastFrame()).toContain('192.168.1.102');
     expect(lastFrame()).toContain('connecting');
-    expect(unread.nodes.byId['192.168.1.102']?.contact).toEqual(unasked);
+    expect(unread.nodes.byId['192.168.1.102']?.contact).toEqual(initialContact);
   });
 });

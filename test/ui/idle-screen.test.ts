@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { timeSince } from '../../source/domain/age.ts';
-import { lastValue } from '../../source/domain/loaded.ts';
+import { formatTimeSince } from '../../source/domain/age.ts';
+import { getLastValue } from '../../source/domain/loaded.ts';
 import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { stateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
@@ -17,12 +17,12 @@ it('says the same for ten minutes in which nothing changes, though everything is
   const texts = (): string => {
     const state = lab.state();
     const { cells } = tableContent(state, { filter: '', sort: listedOrder }, 120, noDrift);
-    const services = Object.values(state.nodes.byId).flatMap((node) => lastValue(node.facts.services) ?? []);
+    const services = Object.values(state.nodes.byId).flatMap((node) => getLastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
       notice: pickClusterNotice(state, [], null),
       cells,
-      services: services.map((one) => [stateLine(one, 80), timeSince(one.changedAt, state.clock)]),
+      services: services.map((one) => [stateLine(one, 80), formatTimeSince(one.changedAt, state.clock)]),
     });
   };
   await vi.advanceTimersByTimeAsync(2 * 60_000);

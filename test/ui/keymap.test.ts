@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { keyLabel } from '../../source/domain/own-keys.ts';
+import { formatKey } from '../../source/domain/own-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { deployPages, tabPages } from '../../source/ui/core/page-names.ts';
 import type { Focus } from '../../source/ui/core/view-state.ts';
@@ -54,7 +54,7 @@ it.each([
   ['enter', '↵'],
   ['j', 'j'],
 ])('%s is shown as %s', (key, label) => {
-  expect(keyLabel(key)).toBe(label);
+  expect(formatKey(key)).toBe(label);
 });
 
 it('every binding is listed in a group', () => {

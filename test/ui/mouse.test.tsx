@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { serviceLog } from '../../source/domain/logs/source.ts';
-import type { Service } from '../../source/domain/node.ts';
+import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import type { TalosService } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import type { MouseEvent } from '../../source/terminal/mouse.ts';
 import { createMouseHandler } from '../../source/ui/keys/handle-mouse.ts';
@@ -13,7 +13,7 @@ import { fleet } from '../helpers/states.ts';
 afterEach(unmountAllFrames);
 
 const services = ['apid', 'etcd', 'kubelet'].map(
-  (id): Service => ({ id, state: 'Running', health: 'OK', message: '', changedAt: readAt }),
+  (id): TalosService => ({ id, state: 'Running', health: 'OK', message: '', changedAt: readAt }),
 );
 const homelab = clusterOf([
   homelabNode('ryzen', { services }),
@@ -142,7 +142,7 @@ describe('the wheel', () => {
       { length: 100 },
       (_, at) => `W1123 04:00:00.000000    2089 kubelet.go:1] line ${String(at + 1).padStart(3, '0')}`,
     );
-    app.showLines(serviceLog('192.168.1.101', 'kubelet'), lines);
+    app.showLines(serviceLogSource('192.168.1.101', 'kubelet'), lines);
     await app.waitFor('line 100');
     await turn('wheel up', 'line 100');
     expect(app.lastFrame()).not.toContain('line 100');

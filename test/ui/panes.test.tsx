@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { lastValue, loading } from '../../source/domain/loaded.ts';
-import { serviceLog } from '../../source/domain/logs/source.ts';
-import type { Service } from '../../source/domain/node.ts';
+import { getLastValue, loadingState } from '../../source/domain/loaded.ts';
+import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import type { TalosService } from '../../source/domain/node.ts';
 import { applyMoved } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import type { FaultLine } from '../../source/ui/core/page-states.ts';
@@ -13,14 +13,14 @@ import { unmountAllFrames } from '../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
 
-const running = (id: string, hours: number): Service => ({
+const running = (id: string, hours: number): TalosService => ({
   id,
   state: 'Running',
   health: 'OK',
   message: 'Health check successful',
   changedAt: readAt - hours * 3_600_000,
 });
-const services: readonly Service[] = [
+const services: readonly TalosService[] = [
   { ...running('apid', 49), health: '?' },
   running('containerd', 49),
   running('etcd', 30),
@@ -28,7 +28,7 @@ const services: readonly Service[] = [
   { ...running('kubelet', 0), changedAt: readAt - 130_000 },
   running('trustd', 49),
 ];
-const failedKubelet: readonly Service[] = services.map((service) =>
+const failedKubelet: readonly TalosService[] = services.map((service) =>
   service.id === 'kubelet'
     ? { ...service, state: 'Failed', health: '?', message: 'exit code 1', changedAt: readAt }
     : service,
@@ -41,7 +41,7 @@ const degraded = clusterOf([
   homelabNode('m1mac', { services }, { contact: failingContact(2) }),
 ]);
 
-const kubelet = serviceLog('192.168.1.101', 'kubelet');
+const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
 const two = (value: number) => String(value).padStart(2, '0');
 const logLines = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, index) => {
@@ -187,11 +187,11 @@ describe('the services', () => {
     ],
     [
       'not responding since 05:00',
-      homelabNode('ryzen', { services: loading }, { contact: failingContact(2) }),
+      homelabNode('ryzen', { services: loadingState }, { contact: failingContact(2) }),
       'unknown',
     ],
     ['not allowed: this talosconfig’s role cannot read services', makeNode('fd00::1', { services: denied })],
-    ['loading', makeNode('fd00::1', { services: loading })],
+    ['loading', makeNode('fd00::1', { services: loadingState })],
     [
       'not refreshed since 05:00: broken',
       homelabNode('ryzen', {
@@ -239,7 +239,7 @@ describe('the log that is wanted', () => {
   });
 
   it('changes with the services as they come', async () => {
-    const { logs, show } = await renderApp(clusterOf([homelabNode('ryzen', { services: loading })]));
+    const { logs, show } = await renderApp(clusterOf([homelabNode('ryzen', { services: loadingState })]));
     expect(logs).toEqual([]);
     show(healthy);
     expect(logs).toEqual(['192.168.1.101 kubelet']);
@@ -251,7 +251,7 @@ describe('the log that is wanted', () => {
     const { logs, show, press } = await renderApp(healthy);
     const down = (name: 'ryzen' | 'intel') => {
       const node = homelabNode(name);
-      const services = (lastValue(node.facts.services) ?? []).map((service) =>
+      const services = (getLastValue(node.facts.services) ?? []).map((service) =>
         service.id === 'etcd' ? { ...service, state: 'Failed', health: '?' as const } : service,
       );
       return homelabNode(name, { services });

@@ -1,7 +1,7 @@
 import chalk from 'chalk';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { serviceLog } from '../../source/domain/logs/source.ts';
-import type { Service } from '../../source/domain/node.ts';
+import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import type { TalosService } from '../../source/domain/node.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
@@ -19,7 +19,7 @@ afterAll(() => {
 afterEach(unmountAllFrames);
 
 const services = ['apid', 'etcd', 'kubelet'].map(
-  (id): Service => ({ id, state: 'Running', health: 'OK', message: '', changedAt: readAt }),
+  (id): TalosService => ({ id, state: 'Running', health: 'OK', message: '', changedAt: readAt }),
 );
 const homelab = clusterOf([homelabNode('ryzen', { services }), homelabNode('intel', { services })]);
 
@@ -58,7 +58,7 @@ describe.each([
   it('of a log', async () => {
     const app = await renderApp(homelab, { columns, rows });
     await app.press('l');
-    app.showLines(serviceLog('192.168.1.101', 'kubelet'), ['one', 'two']);
+    app.showLines(serviceLogSource('192.168.1.101', 'kubelet'), ['one', 'two']);
     await app.waitFor('two');
     expect(barsOf(app.lastFrame())).toEqual([]);
     await app.press('k');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { jsonOutput, tableOutput } from '../../source/commands/nodes/run.ts';
 import { dataLines } from '../../source/commands/view/plain/run.ts';
 import { reportText } from '../../source/commands/views/run.ts';
-import { loading, withError } from '../../source/domain/loaded.ts';
+import { loadingState, withError } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
@@ -118,7 +118,7 @@ describe('the live view and snapshots', () => {
   });
 
   it('say that the storage is unknown if Kubernetes cannot be reached', () => {
-    const kubernetesNodes = withError(loading, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
+    const kubernetesNodes = withError(loadingState, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
     const { text, exitCode } = tableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
     expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
   });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { reportText } from '../../source/commands/views/run.ts';
-import { traceCauses } from '../../source/domain/doctor/causes.ts';
-import { changesBefore } from '../../source/domain/doctor/changes-before.ts';
+import { groupByRootCause } from '../../source/domain/doctor/causes.ts';
+import { listChangesBeforeProblem } from '../../source/domain/doctor/changes-before.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
-import { joined, sameProblems } from '../../source/domain/doctor/same-problem.ts';
+import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/same-problem.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -67,7 +67,7 @@ describe('the same problem on several nodes', () => {
 
   it('stays one if its text names all of them', () => {
     const both = ['a', 'b'].map((node) => finding('setting', { node, text: 'a and b have one address' }));
-    expect(sameProblems(both, String)).toEqual([both]);
+    expect(groupMatchingFindings(both, String)).toEqual([both]);
   });
 
   it('keeps the labels of its evidence, and says whose it is if it differs', () => {
@@ -79,7 +79,7 @@ describe('the same problem on several nodes', () => {
           { label: 'last exit', text: exit },
         ],
       });
-    expect(joined([of('a', 'code 1'), of('b', 'code 2')], String).evidence).toEqual([
+    expect(mergeFindings([of('a', 'code 1'), of('b', 'code 2')], String).evidence).toEqual([
       { label: 'log', text: 'bad flag' },
       { label: 'last exit', text: 'a: code 1' },
       { label: 'last exit', text: 'b: code 2' },
@@ -96,7 +96,7 @@ describe('causes', () => {
     ['a service that crashes', 'stuck', finding('service', { key: 'service:kubelet', hasFailed: true }), 2],
     ['an extension that waits', 'volume', finding('extension', { key: 'service:ext-a' }), 1],
   ] as const)('%s, and %s', (_, name, effect, problems) => {
-    expect(traceCauses([finding(name, { since: ago(1) }), effect])).toHaveLength(problems);
+    expect(groupByRootCause([finding(name, { since: ago(1) }), effect])).toHaveLength(problems);
   });
 
   it('puts a boot that waits below the partition of machine.disks that failed', () => {
@@ -128,7 +128,7 @@ describe('causes', () => {
 it('has one line for a change on all nodes, and offers to undo it only if the problem began soon after', () => {
   const { cluster, own } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
-    changesBefore({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, own), readAt);
+    listChangesBeforeProblem({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, own), readAt);
   expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });

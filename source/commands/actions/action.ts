@@ -1,6 +1,6 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { getActionPhase, whenIn } from '../../program/actions/when-in.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
@@ -29,7 +29,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
 /** Explains why there is nothing to do, or returns null. As with kubectl, this is not an error. */
 function describeAlreadyDone({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
-  const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
+  const isCordoned = record && getLastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
   return kind === 'uncordon' && isCordoned === false ? `${target.name} is not cordoned` : null;
 }
@@ -66,7 +66,7 @@ function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null)
 /** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
 function unfinishedRunWarnings({ engine, setup }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
-  const text = unfinishedRun(setup.stateFolder, lastValue(clusterName) ?? context, clusterId);
+  const text = unfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, clusterId);
   return text === null ? [] : [text];
 }
 

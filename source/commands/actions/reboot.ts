@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -34,7 +34,7 @@ const clusterIdMs = 120_000;
 
 /** Waits for the survey to read the cluster ID. Returns null if no control plane responds in time. */
 async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
-  const id = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
+  const id = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
   await whenIs(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
   return id();
 }
@@ -42,7 +42,7 @@ async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
 /** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
 async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
-  const unfinishedText = run.unfinished(lastValue(clusterName) ?? context);
+  const unfinishedText = run.unfinished(getLastValue(clusterName) ?? context);
   if (unfinishedText === null) return null;
   const clusterId = await whenIdentified(engine);
   const earlier = clusterId === null ? null : findRun(setup.stateFolder, clusterId);
@@ -50,7 +50,7 @@ async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource):
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The description is read again, because it is now known whether the run belongs to this cluster.
-  const whole = run.unfinished(lastValue(clusterName) ?? context) ?? unfinishedText;
+  const whole = run.unfinished(getLastValue(clusterName) ?? context) ?? unfinishedText;
   return blockedPreview(whole, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 

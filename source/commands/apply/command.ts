@@ -1,4 +1,4 @@
-import { imageTrial } from '../../domain/apply/change.ts';
+import { imageTrialSeconds } from '../../domain/apply/change.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues, type Values } from '../command.ts';
 import { needsTerminal, parseNodeArguments, usage } from '../usage.ts';
 
@@ -102,7 +102,7 @@ export const upgradeKubernetes = defineCommand({
     if (values.json && !dryRun) throw usage('--json works only with --dry-run');
     return {
       nodes: [],
-      trial: imageTrial,
+      trial: imageTrialSeconds,
       kubernetes: true,
       removes: false,
       dryRun,

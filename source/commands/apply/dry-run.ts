@@ -1,9 +1,9 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { placeText } from '../../domain/drift/difference.ts';
-import { removalsIn, staysOn } from '../../domain/power/apply.ts';
+import { formatConfigLocation } from '../../domain/drift/difference.ts';
+import { listRemovals, listRetainedFields } from '../../domain/power/apply.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { type KubernetesOutlook, outlookLines } from '../../domain/upgrade-k8s/outlook.ts';
+import { type KubernetesVersionOverview, kubernetesOverviewLines } from '../../domain/upgrade-k8s/outlook.ts';
 import { folderOpener } from '../../program/drift/drift.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -21,13 +21,13 @@ const getUnreadReason = (changeStatus: ConfigChangeStatus | undefined): string |
   changeStatus?.kind === 'blocked' && changeStatus.isUnread ? changeStatus.reason : null;
 
 const removedFrom = (changeStatus: ConfigChangeStatus | undefined): readonly string[] =>
-  changeStatus?.kind === 'ready' ? removalsIn(changeStatus.change).map(placeText) : [];
+  changeStatus?.kind === 'ready' ? listRemovals(changeStatus.change).map(formatConfigLocation) : [];
 
 /** The fields are listed in docs/dev/json.md. */
 function planJson(
   { nodes, checks, verdict, request: { task } }: PowerPlan,
   changes: Readonly<Record<string, ConfigChangeStatus>>,
-  outlook: KubernetesOutlook | null,
+  outlook: KubernetesVersionOverview | null,
   shown: (command: PlannedCommand) => string,
 ): string {
   return jsonText({
@@ -45,7 +45,7 @@ function planJson(
       command: command && shown(command),
     })),
     stays: Object.entries(changes).flatMap(([node, changeStatus]) => {
-      const places = staysOn(changeStatus);
+      const places = listRetainedFields(changeStatus);
       return places.length > 0 ? [{ node, places }] : [];
     }),
     checks: checks.map(({ id, status, summary, findings }) => ({
@@ -75,7 +75,7 @@ export async function planApply(program: ProgramOptions, wanted: ApplyRequest, s
     const opened = openUpgrade(engine, setup, null, folderOpener(setup, true));
     const { plan, changes, outlook } = await readPlan(engine, opened, wanted);
     const { shown } = opened.upgrade;
-    const lines = [...(outlook ? outlookLines(outlook) : []), ...planLines(plan, shown)];
+    const lines = [...(outlook ? kubernetesOverviewLines(outlook) : []), ...planLines(plan, shown)];
     const text = program.json ? planJson(plan, changes, outlook, shown) : `${lines.map(sanitizeText).join('\n')}\n`;
     const isUnread = Object.values(changes).some((one) => one.kind === 'blocked' && one.isUnread);
     if (plan.verdict === 'reading' || isUnread) return { text, exitCode: exitCodes.nothingRead };

@@ -2,10 +2,10 @@ import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { type KubernetesUpgrade, kubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
-import { nextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
-import { type KubernetesOutlook, kubernetesOutlook } from '../../domain/upgrade-k8s/outlook.ts';
-import { counted } from '../../domain/words.ts';
+import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
+import { planNextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
+import { buildKubernetesOverview, type KubernetesVersionOverview } from '../../domain/upgrade-k8s/outlook.ts';
+import { pluralize } from '../../domain/words.ts';
 import { type Engine, whenWhole } from '../../program/engine.ts';
 import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -24,7 +24,7 @@ interface ReadPlan {
   /** The status of each node's new configuration, by address. */
   readonly changes: Readonly<Record<string, ConfigChangeStatus>>;
   /** This is null unless Kubernetes is being upgraded. */
-  readonly outlook: KubernetesOutlook | null;
+  readonly outlook: KubernetesVersionOverview | null;
 }
 
 /**
@@ -35,18 +35,18 @@ async function upgradeFor(
   { to: typed, drain, workersInRow }: NonNullable<ApplyRequest['upgrade']>,
   { store }: Engine,
   { releases, releaseList }: OpenUpgrade['upgrade'],
-): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesOutlook }> {
+): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesVersionOverview }> {
   const nodes = selectNodes(store.getState().nodes);
   const kubernetes = nodes.map(getKubernetesVersion);
   // The command waits for a fresh release list only if it would fail without one.
-  if ('problem' in kubernetesTarget(typed, kubernetes, releases)) await releaseList?.refresh();
-  const target = kubernetesTarget(typed, kubernetes, releases);
+  if ('problem' in resolveKubernetesTarget(typed, kubernetes, releases)) await releaseList?.refresh();
+  const target = resolveKubernetesTarget(typed, kubernetes, releases);
   if ('problem' in target) {
     throw new AppError('configuration', target.problem, 'give a full version, e.g. --to v1.36.3');
   }
   const running = { talos: nodes.map(getTalosVersion), kubernetes };
-  const upgrade = nextKubernetesUpgrade(target.to, running, releases, { drain, workersInRow });
-  return { upgrade, outlook: kubernetesOutlook(running, releases, Date.now()) };
+  const upgrade = planNextKubernetesUpgrade(target.to, running, releases, { drain, workersInRow });
+  return { upgrade, outlook: buildKubernetesOverview(running, releases, Date.now()) };
 }
 
 /**
@@ -136,7 +136,7 @@ export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => s
     ]),
     ...checks.filter(shouldPrintCheck).flatMap(checkLines),
     ...(verdict === 'ready'
-      ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${counted(nodes.length, 'node')} to change`]
+      ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${pluralize(nodes.length, 'node')} to change`]
       : []),
     ...withoutBlocked(plan),
     ...upgradePathLines(plan.request),

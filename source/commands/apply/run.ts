@@ -1,5 +1,5 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { outlookLines } from '../../domain/upgrade-k8s/outlook.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { kubernetesOverviewLines } from '../../domain/upgrade-k8s/outlook.ts';
 import { unconfirmedPatches } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -40,7 +40,7 @@ async function begin(
     (await askAboutPatches(dialogue, await unconfirmedPatches(engine, setup)));
   const { request, plan, outlook } = isAssigned ? await readPlan(engine, opened, wanted) : read;
   if (isDone && plan.nodes.length === 0) return exitCodes.healthy;
-  await dialogue.say([...(outlook ? outlookLines(outlook) : []), ...planLines(plan, upgrade.shown)]);
+  await dialogue.say([...(outlook ? kubernetesOverviewLines(outlook) : []), ...planLines(plan, upgrade.shown)]);
   if (plan.nodes.length === 0) return exitCodes.healthy;
   if (plan.verdict !== 'ready') {
     await dialogue.say(['nothing was started: see above']);
@@ -84,7 +84,7 @@ async function finishFirst(
   const { run } = upgrade;
   if (run.getState().kind === 'none') return false;
   const { clusterName, context } = engine.store.getState();
-  const found = run.unfinished(lastValue(clusterName) ?? context) ?? 'another run has not ended yet';
+  const found = run.unfinished(getLastValue(clusterName) ?? context) ?? 'another run has not ended yet';
   const next = nodes.length === 0 ? 'the nodes are' : `${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'}`;
   const then = wanted ? 'the images on the nodes are read' : `${next} compared with the folder`;
   await dialogue.say([found, `this comes first; then ${then}`]);

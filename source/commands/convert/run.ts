@@ -1,10 +1,15 @@
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { changedIn, hasProblems, hasWork, type ShownConversion } from '../../domain/convert/conversion.ts';
-import { conversionLines, keptLine, warningLines } from '../../domain/convert/lines.ts';
-import { isGuessed } from '../../domain/drift/assignment.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import {
+  type ConversionReport,
+  hasAnythingToConvert,
+  hasConversionProblems,
+  listChangedFiles,
+} from '../../domain/convert/conversion.ts';
+import { backupNoticeLines, conversionLines, conversionWarningLines } from '../../domain/convert/lines.ts';
+import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { type OpenConversion, openConversion } from '../../program/convert/convert.ts';
 import { unconfirmedPatches } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -48,7 +53,7 @@ const nextLines = (): readonly string[] => [
 /** A practice cluster is discarded when this command exits, so the user is pointed to the live view. */
 const practiceLines = (): readonly string[] => [
   'To practise the rest, including the reboot that verifies it: talos-tui --demo=1.14',
-  `There, ${userKey('compare', 'c')} opens the page of differences, and ${userKey('convert', 'D')} converts.`,
+  `There, ${actionKeyLabel('compare', 'c')} opens the page of differences, and ${actionKeyLabel('convert', 'D')} converts.`,
 ];
 
 /** Returns the exit code. */
@@ -59,7 +64,7 @@ async function write(
   demo: ProgramOptions['demo'],
 ): Promise<number> {
   const copied = await conversion.uncommitted();
-  await print([...warningLines(shown), ...keptLine(shown, copied)]);
+  await print([...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)]);
   if ((await promptForLine(`Type ${confirmationWord} to write the files: `)) !== confirmationWord) {
     await print(['Nothing was written.']);
     return exitCodes.notHealthy;
@@ -72,7 +77,7 @@ async function write(
   shutdown.onCleanUp('files', () => writing);
   const copies = await writing;
   await print([
-    ...changedIn(shown).map(({ file }) => `written: ${file}`),
+    ...listChangedFiles(shown).map(({ file }) => `written: ${file}`),
     ...copies.map((file) => `copy: ${path.relative(shown.folder, file)}`),
     ...(demo === null ? nextLines() : practiceLines()),
   ]);
@@ -82,14 +87,14 @@ async function write(
 /** If the user does not answer, the conversion continues with cautious guesses. */
 async function settleGuesses(engine: Engine, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const open = await unconfirmedPatches(engine, setup);
-  if (!open?.patches.some(isGuessed)) return;
+  if (!open?.patches.some(isGuessedAssignment)) return;
   const dialogue = openDialogue(shutdown);
   await askAboutPatches(dialogue, open).finally(dialogue.stop);
 }
 
-function getExitCode(shown: ShownConversion): number {
-  if (hasProblems(shown)) return exitCodes.nothingRead;
-  if (hasWork(shown)) return exitCodes.notHealthy;
+function getExitCode(shown: ConversionReport): number {
+  if (hasConversionProblems(shown)) return exitCodes.nothingRead;
+  if (hasAnythingToConvert(shown)) return exitCodes.notHealthy;
   return shown.unexamined.length > 0 ? exitCodes.nothingRead : exitCodes.healthy;
 }
 
@@ -100,10 +105,10 @@ async function convert(
   shutdown: Shutdown,
 ): Promise<number> {
   const { shown } = conversion;
-  const hasChanges = changedIn(shown).length > 0;
+  const hasChanges = listChangedFiles(shown).length > 0;
   await print(conversionLines(shown).map(({ text }) => text));
   if (hasChanges && !isDryRun) return write(conversion, print, shutdown, demo);
-  if (hasChanges) await print(warningLines(shown));
+  if (hasChanges) await print(conversionWarningLines(shown));
   return getExitCode(shown);
 }
 

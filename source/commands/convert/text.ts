@@ -1,9 +1,9 @@
-import type { ShownConversion } from '../../domain/convert/conversion.ts';
-import { firstWithout } from '../../domain/convert/lines.ts';
+import type { ConversionReport } from '../../domain/convert/conversion.ts';
+import { findIncompatibleMinor } from '../../domain/convert/lines.ts';
 import { jsonText } from '../shared/print.ts';
 
 /** The fields are listed in docs/dev/json.md. */
-export function conversionJson(shown: ShownConversion): string {
+export function conversionJson(shown: ConversionReport): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
   return jsonText({
     folder,
@@ -24,7 +24,7 @@ export function conversionJson(shown: ShownConversion): string {
     unexamined,
     guesses,
     unread,
-    olderThan: firstWithout(shown),
+    olderThan: findIncompatibleMinor(shown),
     otherUsers: others,
   });
 }

@@ -1,4 +1,4 @@
-import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
+import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { defineCommand } from '../command.ts';
 import { needsCursor, needsTerminal, usage } from '../usage.ts';
 
@@ -15,7 +15,7 @@ export const deploy = defineCommand({
   read(values, words): readonly string[] {
     if (values.json) throw usage('--json does not work with deploy');
     if (words.length === 0) return [];
-    const read = readTypedAddresses(words.join(' '));
+    const read = parseTypedAddresses(words.join(' '));
     if ('problem' in read) throw usage(read.problem);
     return read.addresses;
   },

@@ -1,17 +1,17 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { shownSchematic } from '../../domain/extensions/edit-schematic.ts';
+import { redactedSchematicLines } from '../../domain/extensions/edit-schematic.ts';
 import {
-  changedSchematics,
-  choicesFor,
-  type Proposal,
+  listChangedSchematics,
   proposalLines,
-  sendingNotice,
-  versionLines,
-  withoutFactoryNotice,
+  type SchematicProposal,
+  toUpgradeChoices,
+  upgradeNoticeLines,
+  uploadFailedMessage,
+  uploadNoticeText,
 } from '../../domain/extensions/proposal.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { Choices } from '../../domain/preflight/plan.ts';
+import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { type Engine, whenWhole } from '../../program/engine.ts';
 import { getImageFactory, typedEdit } from '../../program/extensions/extensions.ts';
@@ -42,7 +42,7 @@ async function resolveEdits(
   version: string | null,
 ): Promise<readonly SchematicEdit[]> {
   const installed = nodes
-    .flatMap(({ facts }) => lastValue(facts.extensions)?.list ?? [])
+    .flatMap(({ facts }) => getLastValue(facts.extensions)?.list ?? [])
     .map(({ name }) => `siderolabs/${name}`);
   const needsList = (edit: SchematicEdit): boolean =>
     edit.kind === 'extension' && (edit.isAdded || typeof typedEdit(edit, installed) === 'string');
@@ -61,7 +61,7 @@ async function resolveEdits(
 }
 
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
-async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: Choices) {
+async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) {
   await whenWhole(engine, settleDeadlineMs);
   const factory = getImageFactory(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
@@ -70,31 +70,31 @@ async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engi
   const edits = await resolveEdits(factory, request.edits, nodes, version ?? newestVersion(nodes));
   const proposal = await propose(factory, nodes, edits);
   if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
-  return { factory, proposal, version, notes: version === null ? versionLines(proposal) : [] };
+  return { factory, proposal, version, notes: version === null ? upgradeNoticeLines(proposal) : [] };
 }
 
-const schematicsJson = ({ schematics }: Proposal) =>
+const schematicsJson = ({ schematics }: SchematicProposal) =>
   schematics.map(({ nodes, from, to, edits, text }) => ({
     nodes,
     from,
     to,
     edits,
-    text: `${shownSchematic(text).join('\n')}\n`,
+    text: `${redactedSchematicLines(text).join('\n')}\n`,
   }));
 
 async function forDryRun(
   request: ExtensionsRequest,
   setup: ClusterSetup,
   engine: Engine,
-  given: Choices,
+  given: UpgradeChoices,
 ): Promise<Adjusted> {
   const { proposal, version, notes } = await proposalFor(request, setup, engine, given);
   const notice =
-    changedSchematics(proposal).length > 0
-      ? [sendingNotice(proposal), 'A dry run sends nothing, so these images may not exist yet.']
+    listChangedSchematics(proposal).length > 0
+      ? [uploadNoticeText(proposal), 'A dry run sends nothing, so these images may not exist yet.']
       : [];
   return {
-    choices: choicesFor(proposal, given, version),
+    choices: toUpgradeChoices(proposal, given, version),
     lines: [...proposalLines(proposal, true), ...notice, ...notes],
     json: { schematics: schematicsJson(proposal) },
   };
@@ -105,8 +105,8 @@ async function forRun(
   request: ExtensionsRequest,
   setup: ClusterSetup,
   { engine, dialogue }: PlainSession,
-  given: Choices,
-): Promise<Choices | number> {
+  given: UpgradeChoices,
+): Promise<UpgradeChoices | number> {
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
   const { factory, proposal, version, notes } = await proposalFor(request, setup, engine, given);
   const agrees = async (label: string, text: readonly string[]): Promise<boolean> => {
@@ -122,13 +122,13 @@ async function forRun(
     return answer.kind === 'option' && answer.index === 0;
   };
   await dialogue.say(proposalLines(proposal, false));
-  if (changedSchematics(proposal).length === 0) {
+  if (listChangedSchematics(proposal).length === 0) {
     if (proposal.problems.length > 0) return exitCodes.notHealthy;
-    return version === null ? exitCodes.healthy : choicesFor(proposal, given, version);
+    return version === null ? exitCodes.healthy : toUpgradeChoices(proposal, given, version);
   }
-  if (!(await agrees('send', [...notes, sendingNotice(proposal)]))) return exitCodes.notHealthy;
+  if (!(await agrees('send', [...notes, uploadNoticeText(proposal)]))) return exitCodes.notHealthy;
   const sent = await sendProposal(factory, proposal);
-  if (!('problem' in sent)) return choicesFor(sent, given, version);
+  if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
   await dialogue.say([sent.problem]);
   // This bypasses the dialogue, which would drop the indentation of the YAML.
   await written(
@@ -137,8 +137,8 @@ async function forRun(
       .map((line) => line.replace(/\S.*/s, (text) => sanitizeLine(text)))
       .join('\n')}\n`,
   );
-  return (await agrees('continue', [withoutFactoryNotice]))
-    ? choicesFor(proposal, given, version)
+  return (await agrees('continue', [uploadFailedMessage]))
+    ? toUpgradeChoices(proposal, given, version)
     : exitCodes.notHealthy;
 }
 

@@ -1,5 +1,5 @@
 import type { NodeRecord } from '../../domain/node.ts';
-import { extensionName } from '../../domain/schematic-change.ts';
+import { normalizeExtensionName } from '../../domain/schematic-change.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -26,7 +26,7 @@ async function search(
   const extensions = official.filter(({ name, description }) =>
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),
   );
-  const rows = extensions.map(({ name, description }) => [extensionName(name), description]);
+  const rows = extensions.map(({ name, description }) => [normalizeExtensionName(name), description]);
   const lines = rows.length === 0 ? ['no extension matches'] : formatPlainTable([['NAME', 'DESCRIPTION'], ...rows]);
   return {
     text: isJson ? jsonText({ version, extensions }) : `${lines.join('\n')}\n`,

@@ -1,10 +1,15 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { gravest, type HealthCheck, type HealthState, type InspectTarget } from '../../domain/health/types.ts';
+import {
+  getWorstState,
+  type HealthCheck,
+  type HealthCheckState,
+  type InspectTarget,
+} from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { jsonText } from '../shared/print.ts';
 
-const glyphs: Readonly<Record<HealthState, string>> = {
+const glyphs: Readonly<Record<HealthCheckState, string>> = {
   passed: '✔',
   warning: '▲',
   'not allowed': '–',
@@ -51,8 +56,8 @@ export interface HealthOutcome {
   } | null;
 }
 
-function getOverallState({ talos, talosctl }: HealthOutcome): HealthState {
-  const state = gravest([...talos, ...(talosctl?.steps ?? [])].map((check) => check.state));
+function getOverallState({ talos, talosctl }: HealthOutcome): HealthCheckState {
+  const state = getWorstState([...talos, ...(talosctl?.steps ?? [])].map((check) => check.state));
   // A check that timed out has not passed.
   return state === 'reading' || talosctl?.error ? 'failed' : state;
 }
@@ -65,7 +70,7 @@ export function healthExitCode(outcome: HealthOutcome): number {
 /** Returns a summary such as "1 failed, 2 to check, 22 passed". */
 export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   const checks = [...talos, ...(talosctl?.steps ?? [])];
-  const count = (state: HealthState, label: string): string[] => {
+  const count = (state: HealthCheckState, label: string): string[] => {
     const number = checks.filter((check) => check.state === state).length;
     return number === 0 ? [] : [`${number} ${label}`];
   };

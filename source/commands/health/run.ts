@@ -1,7 +1,7 @@
 import { storageHealthChecks } from '../../domain/health/data.ts';
-import { talosctlSteps } from '../../domain/health/talosctl-steps.ts';
+import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -23,7 +23,7 @@ async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => voi
   const ended = Promise.withResolvers<void>();
   const stepsNow = (): readonly HealthCheck[] => {
     const { report } = health.getState();
-    return report ? talosctlSteps(report, selectNodes(engine.store.getState().nodes)) : [];
+    return report ? evaluateHealthSteps(report, selectNodes(engine.store.getState().nodes)) : [];
   };
   health.subscribe(() => {
     for (const check of stepsNow()) {
@@ -56,7 +56,7 @@ async function check({ engine, talosOnly, say: printLines }: Job): Promise<Healt
     ...storageHealthChecks(selectStorage(state), isMuted),
     ...otherProblemChecks(state),
   ];
-  const cluster = lastValue(state.clusterName) ?? state.context;
+  const cluster = getLastValue(state.clusterName) ?? state.context;
   printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };
   if (talosOnly) return outcome;

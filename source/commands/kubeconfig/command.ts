@@ -1,4 +1,4 @@
-import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import { defineCommand, type Values } from '../command.ts';
 import { rejectExtraArguments, usage } from '../usage.ts';
 
@@ -18,7 +18,7 @@ function read(values: Values<typeof options>, words: readonly string[]) {
   }
   if (path === '') throw usage('kubeconfig needs a non-empty path');
   if (contextName === '') throw usage('--context-name needs a non-empty name');
-  const problem = contextName === null ? null : nameProblem(contextName);
+  const problem = contextName === null ? null : validateContextName(contextName);
   if (problem !== null) throw usage(`--context-name: ${problem}`);
   return {
     /** If the path is null, the user's own kubeconfig is used. */

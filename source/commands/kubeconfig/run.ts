@@ -1,13 +1,13 @@
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { isAllThere } from '../../domain/kubeconfig/plan-kubeconfig.ts';
-import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
+import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
   describeWrittenFile,
-  serverWarning,
-  sideEffects,
+  getServerWarning,
+  listSideEffects,
 } from '../../domain/kubeconfig/words.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
@@ -45,7 +45,7 @@ function toKubeconfigRequest(wanted: KubeconfigFlags, { faults }: ClusterSetup):
 /** Prints why the file cannot be written, and which options override that. */
 function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
   warn(reason);
-  if (isAllThere(plan)) return nothing(exitCodes.healthy);
+  if (isKubeconfigUpToDate(plan)) return nothing(exitCodes.healthy);
   if (plan.takenIn !== null) {
     warn(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
     warn('→ --context-name NAME uses another name');
@@ -58,7 +58,7 @@ function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
 
 function formatWriteResult(
   result: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
-  offered: Offered,
+  offered: AdminKubeconfigInfo,
   isJson: boolean,
 ): string {
   const { path, backup, plan } = result;
@@ -69,7 +69,7 @@ function formatWriteResult(
     return jsonText({ kubeconfig });
   }
   const certificate = `certificate: ${describeCertExpiry(offered, Date.now())}`;
-  const effects = sideEffects({ ...plan, replaces: false }).map(({ text }) => text);
+  const effects = listSideEffects({ ...plan, replaces: false }).map(({ text }) => text);
   const lines = [...describeKubeconfigPlan(plan), ...effects, certificate];
   return [...describeWrittenFile(result, offered), ...lines].map((line) => `${sanitizeLine(line)}\n`).join('');
 }
@@ -77,7 +77,7 @@ function formatWriteResult(
 async function write(
   files: KubeconfigFiles,
   request: KubeconfigRequest,
-  offered: Offered,
+  offered: AdminKubeconfigInfo,
   isJson: boolean,
 ): Promise<Output> {
   await files.look(request);
@@ -95,8 +95,8 @@ async function write(
   return { text: formatWriteResult(result, offered, isJson), exitCode: exitCodes.healthy };
 }
 
-function warnAboutServer(engine: Engine, { server }: Offered): void {
-  const warning = serverWarning(server, selectNodes(engine.store.getState().nodes));
+function warnAboutServer(engine: Engine, { server }: AdminKubeconfigInfo): void {
+  const warning = getServerWarning(server, selectNodes(engine.store.getState().nodes));
   if (warning !== null) warn(warning);
 }
 

@@ -1,4 +1,4 @@
-import { logsWithoutService, staticPods } from '../../domain/logs/source.ts';
+import { logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
 import { splitCommaLists } from '../usage.ts';
 
@@ -50,7 +50,7 @@ type Typed = Values<typeof options> & SharedValues;
 function servicesAmong(words: readonly string[], values: Typed): readonly string[] {
   if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
   if (values.nodes) return words;
-  const known = [...talosServices, ...logsWithoutService, ...staticPods];
+  const known = [...talosServices, ...logsWithoutService, ...staticPodNames];
   return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
 }
 

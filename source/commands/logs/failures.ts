@@ -1,4 +1,4 @@
-import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { nearestName } from '../../program/node-names.ts';
 import { saysNoLog } from '../../state/logs/follow-end.ts';
 import { shortName, sourceLabel } from './format.ts';
@@ -9,7 +9,7 @@ function hasNoLog({ failure }: LogReading): boolean {
 }
 
 function logName(source: LogSource): string {
-  return sourceKey({ ...source, address: '' });
+  return getLogSourceKey({ ...source, address: '' });
 }
 
 /** Finds the readings whose log exists only on other nodes. For example, a worker has no etcd log. */

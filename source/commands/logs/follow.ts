@@ -1,5 +1,5 @@
 import type { LogRing } from '../../domain/logs/ring.ts';
-import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
@@ -82,7 +82,7 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
   return {
     look({ sources }: LogState): void {
       for (const { source, status, error } of sources) {
-        const key = sourceKey(source);
+        const key = getLogSourceKey(source);
         if (status === 'following') reported.delete(key);
         if (error === null || reported.get(key) === error) continue;
         reported.set(key, error);

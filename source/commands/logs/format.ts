@@ -1,9 +1,9 @@
 import { styleText } from 'node:util';
 import { levelLetters, levelNames } from '../../domain/logs/level.ts';
-import { readLine } from '../../domain/logs/line.ts';
-import type { LinePlace } from '../../domain/logs/order.ts';
-import { containerParts, type LogSource, sourceKey } from '../../domain/logs/source.ts';
-import { clockText } from '../../domain/logs/times.ts';
+import { parseLogLine } from '../../domain/logs/line.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
+import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
+import { formatLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
 import { maxSourceLabelWidth, nameSources } from '../../ui/logs/source-names.ts';
@@ -21,7 +21,7 @@ export interface LineStyle {
 }
 
 /** Formats one log line, without a trailing line feed. */
-export type LineFormat = (place: LinePlace) => string;
+export type LineFormat = (place: LogLinePosition) => string;
 
 type Colour = Parameters<typeof styleText>[0];
 
@@ -33,7 +33,7 @@ function coloured(colour: Colour | null, text: string): string {
 /** Returns the log's name. A container's name omits the hash, which changes with each start. */
 export function shortName({ kind, name }: LogSource): string {
   if (kind !== 'container') return name;
-  const { pod, container } = containerParts(name);
+  const { pod, container } = parseContainerId(name);
   return container === null ? pod : `${pod}:${container}`;
 }
 
@@ -52,7 +52,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
   return ({ ring, line }) => {
     const { address, kind, name } = ring.source;
     const text = ring.text(line);
-    const { time, message, rest } = readLine(text, ring.time(line));
+    const { time, message, rest } = parseLogLine(text, ring.time(line));
     // A continuation line has the level of its first line, as for `--level`.
     const level = ring.level(line);
     return JSON.stringify({
@@ -78,13 +78,13 @@ function createPrefixLookup(
   const names = nameSources(sources, nodeNames);
   const prefixes = new Map(
     sources.map((source) => {
-      const name = names.get(sourceKey(source));
+      const name = names.get(getLogSourceKey(source));
       const prefix = label(source, name?.text ?? source.name);
       const colour = (name?.colour ?? null) as Colour | null;
-      return [sourceKey(source), `${colours ? coloured(colour, prefix) : prefix} `];
+      return [getLogSourceKey(source), `${colours ? coloured(colour, prefix) : prefix} `];
     }),
   );
-  return (source) => (isOne ? '' : (prefixes.get(sourceKey(source)) ?? ''));
+  return (source) => (isOne ? '' : (prefixes.get(getLogSourceKey(source)) ?? ''));
 }
 
 /** Prints each line unchanged, after a prefix such as "ryzen kubelet: ". */
@@ -104,10 +104,10 @@ function columnFormat(sources: readonly LogSource[], style: LineStyle): LineForm
   const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);
   return ({ ring, line }) => {
-    const { time, level, message, rest } = readLine(ring.text(line), ring.time(line));
+    const { time, level, message, rest } = parseLogLine(ring.text(line), ring.time(line));
     const colour = colours ? levelColours[level] : null;
     const letter = colours && level > 0 ? coloured('bold', levelLetters[level]) : levelLetters[level];
-    const head = `${dim(clockText(time, 'local', clock()))} ${coloured(colour, letter)} ${prefix(ring.source)}`;
+    const head = `${dim(formatLogTime(time, 'local', clock()))} ${coloured(colour, letter)} ${prefix(ring.source)}`;
     const between = message === '' || rest === '' ? '' : '  ';
     return (head + coloured(message === '' ? null : colour, message) + between + dim(rest)).trimEnd();
   };

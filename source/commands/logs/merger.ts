@@ -1,12 +1,12 @@
-import { type LogChunk, markLevel } from '../../domain/logs/chunk.ts';
-import type { LineTest } from '../../domain/logs/filter.ts';
-import { type LinePlace, walkOn } from '../../domain/logs/order.ts';
-import { chunkIndex, firstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
+import { type LogChunk, markLevelCode } from '../../domain/logs/chunk.ts';
+import type { CompiledLogFilter } from '../../domain/logs/filter.ts';
+import { type LogLinePosition, mergeForwards } from '../../domain/logs/order.ts';
+import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
 /** A matching line, a mark for an event in its log, or a count of lines that were dropped unread. */
 export type Entry =
-  | { readonly kind: 'line'; readonly place: LinePlace }
+  | { readonly kind: 'line'; readonly place: LogLinePosition }
   | { readonly kind: 'mark'; readonly ring: LogRing; readonly mark: LogMark }
   | { readonly kind: 'dropped'; readonly ring: LogRing; readonly count: number };
 
@@ -22,7 +22,7 @@ export interface Merger {
 }
 
 export interface MergerOptions {
-  readonly test: LineTest;
+  readonly test: CompiledLogFilter;
   /** If set, lines before this time (ms since the epoch) are skipped. */
   readonly since: number | null;
   /** If set, lines after this time are skipped. */
@@ -56,14 +56,14 @@ function startOfTail(ring: LogRing, options: MergerOptions): number {
 function firstWanted(ring: LogRing, options: MergerOptions): number {
   const { since } = options;
   const byTail = startOfTail(ring, options);
-  const at = since === null ? 0 : firstLineFrom(ring, since, false);
+  const at = since === null ? 0 : findFirstLineFrom(ring, since, false);
   const bySince = at === ring.first ? 0 : at;
   return Math.max(0, byTail, bySince);
 }
 
 /** Returns the exclusive end of the ring's current lines to output. */
 function lastWanted(ring: LogRing, { until }: MergerOptions): number {
-  return until === null ? ring.next : firstLineFrom(ring, until, true);
+  return until === null ? ring.next : findFirstLineFrom(ring, until, true);
 }
 
 /** Lists the marks in [from, to) of a chunk, and the lines there that pass the test and `since`. */
@@ -73,9 +73,9 @@ function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: numbe
     if (since === null || (chunk.times[line] ?? since) >= since) lines.push(chunk.first + line);
   });
   const count = lines.length;
-  for (let line = chunk.levels.indexOf(markLevel, from); line >= 0 && line < to; ) {
+  for (let line = chunk.levels.indexOf(markLevelCode, from); line >= 0 && line < to; ) {
     lines.push(chunk.first + line);
-    line = chunk.levels.indexOf(markLevel, line + 1);
+    line = chunk.levels.indexOf(markLevelCode, line + 1);
   }
   return lines.length === count ? lines : lines.toSorted((a, b) => a - b);
 }
@@ -97,7 +97,7 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
   let at = 0;
 
   function scanNextBatch(end: number): void {
-    const chunk = ring.chunks[chunkIndex(ring.chunks, scanned)];
+    const chunk = ring.chunks[findChunkIndex(ring.chunks, scanned)];
     if (!chunk) return;
     const from = scanned - chunk.first;
     const to = Math.min(from + stepLines, chunk.count, end - chunk.first);
@@ -160,7 +160,7 @@ export function createMerger(options: MergerOptions): Merger {
       const all = [...lanes.values()];
       const entries = [...all.flatMap(skipDropped), ...explained()];
       const cuts = all.map(({ cut }) => cut);
-      const places = walkOn(all, cuts, maxEntries - entries.length);
+      const places = mergeForwards(all, cuts, maxEntries - entries.length);
       for (const { ring, line } of places) {
         const lane = lanes.get(ring);
         if (lane) lane.cut = Math.max(lane.cut, line + 1);

@@ -2,9 +2,9 @@ import { isIP } from 'node:net';
 import type { Settings } from '../../config/settings.ts';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { mergeInventory } from '../../domain/inventory.ts';
-import type { Member } from '../../domain/kubernetes-nodes.ts';
+import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
-import { type NodeRecord, nodeName, type Role } from '../../domain/node.ts';
+import { type NodeRecord, type NodeRole, nodeName } from '../../domain/node.ts';
 import { withSharedNames } from '../../domain/same-names.ts';
 import { beginCluster } from '../../program/engine.ts';
 import { isCalled, nearestName, nodeNamesText, onlyNode } from '../../program/node-names.ts';
@@ -37,7 +37,7 @@ export interface NamedNode {
   /** The name in the output. It is the name that the user typed, or else the host name if that is known. */
   readonly name: string;
   /** The role from the member list. It is null for a node that the user named, which is always read. */
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
 }
 
 /** The member list is requested from this many nodes in parallel, and the first response is used. */
@@ -53,8 +53,8 @@ interface Known {
 async function readMembers(
   { channel, client }: LoggedCluster,
   nodesToQuery: readonly string[],
-): Promise<readonly Member[] | NodeFailure> {
-  const readings: Reading<readonly Member[]>[] = [];
+): Promise<readonly DiscoveryMember[] | NodeFailure> {
+  const readings: Reading<readonly DiscoveryMember[]>[] = [];
   const answers = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
     const reading = await channel.ask(node, client.readMembers);
     readings.push(reading);

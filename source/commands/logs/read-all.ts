@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { toCanonicalHost } from '../../domain/address.ts';
-import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { saysNoLog } from '../../state/logs/follow-end.ts';
 import { attributeResponse } from '../../talosctl/attribute.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
@@ -111,7 +111,7 @@ const groupNodes = 25;
  */
 function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
   const alike = Map.groupBy(sources, (source) =>
-    source.kind === 'service' ? `service ${source.name}` : sourceKey(source),
+    source.kind === 'service' ? `service ${source.name}` : getLogSourceKey(source),
   );
   return [...alike.values()].flatMap((group) => {
     if (group.length <= readingsAtOnce) return group.map((one) => [one]);
@@ -137,6 +137,6 @@ export async function readAll(sources: readonly LogSource[], options: ReadLogOpt
   }
 
   const readings = (await Promise.all(groupSourcesByProcess(sources).map(readSome))).flat();
-  const byKey = new Map(readings.map((reading) => [sourceKey(reading.source), reading]));
-  return sources.flatMap((source) => byKey.get(sourceKey(source)) ?? []);
+  const byKey = new Map(readings.map((reading) => [getLogSourceKey(reading.source), reading]));
+  return sources.flatMap((source) => byKey.get(getLogSourceKey(source)) ?? []);
 }

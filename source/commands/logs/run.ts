@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { createArchive } from '../../domain/logs/archive.ts';
+import { createLogArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
@@ -54,7 +54,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
 async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = wanted;
-  const archive = createArchive(memory.once * bytesPerMegabyte);
+  const archive = createLogArchive(memory.once * bytesPerMegabyte);
   const isFiltered = isTailFiltered(wanted);
   const readings = await readAll(sources, { cluster, archive, tail: isFiltered ? null : tail, signal });
   if (signal.aborted) return exitCodes.notHealthy;

@@ -1,11 +1,11 @@
 import {
-  containerLog,
-  earlierBootLog,
-  eventLog,
-  kernelLog,
+  containerLogSource,
+  earlierBootLogSource,
+  eventLogSource,
+  getLogSourceKey,
+  kernelLogSource,
   type LogSource,
-  serviceLog,
-  sourceKey,
+  serviceLogSource,
 } from '../../domain/logs/source.ts';
 import { formatShortList } from '../../domain/words.ts';
 import type { ContainerName } from '../../talosctl/parse/containers.ts';
@@ -58,7 +58,7 @@ function farFrom(wanted: string, text: string): number {
 const maxComparedNameLength = 200;
 
 function unknownContainer(wanted: string, ids: readonly string[]): AppError {
-  const names = [...new Set(ids.map((id) => sanitizeLine(shortName(containerLog('', id)))))].toSorted();
+  const names = [...new Set(ids.map((id) => sanitizeLine(shortName(containerLogSource('', id)))))].toSorted();
   const far = new Map(
     names.map((name) => [name, farFrom(wanted.slice(0, maxComparedNameLength), name.slice(0, maxComparedNameLength))]),
   );
@@ -107,7 +107,7 @@ async function resolveContainerLogs(
     const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
     if (test === undefined && isRead) throw unknownContainer(one, ids);
     const matches = lists.flatMap(({ address, containers }) =>
-      test ? matching(containers ?? [], test).map(({ id }) => containerLog(address, id)) : [],
+      test ? matching(containers ?? [], test).map(({ id }) => containerLogSource(address, id)) : [],
     );
     if (matches.length > 1) warn(`-k ${one}: ${listed(matches)}`);
     return matches;
@@ -155,13 +155,15 @@ export async function resolveLogSources(
     }),
   );
   const all = nodes.flatMap((node) => [
-    ...services.filter((name) => nodesByService.get(name)?.has(node)).map((name) => serviceLog(node.address, name)),
-    ...(kernel ? [kernelLog(node.address)] : []),
-    ...(previous ? [earlierBootLog(node.address)] : []),
-    ...(events ? [eventLog(node.address)] : []),
+    ...services
+      .filter((name) => nodesByService.get(name)?.has(node))
+      .map((name) => serviceLogSource(node.address, name)),
+    ...(kernel ? [kernelLogSource(node.address)] : []),
+    ...(previous ? [earlierBootLogSource(node.address)] : []),
+    ...(events ? [eventLogSource(node.address)] : []),
     ...inContainers.filter(({ address }) => address === node.address),
   ]);
-  const sources = [...new Map(all.map((source) => [sourceKey(source), source])).values()];
+  const sources = [...new Map(all.map((source) => [getLogSourceKey(source), source])).values()];
   // This must not depend on which roles are known, because scripts rely on the line format.
   const isOne = sources.length === 1 && (nodes.length === 1 || services.length === 0);
   return { sources, isOne };

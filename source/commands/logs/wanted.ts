@@ -1,7 +1,12 @@
-import { compileLogFilter, type LineTest, type Pattern, regexPattern } from '../../domain/logs/filter.ts';
-import { type Level, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
-import { hasRequests, isUsableName, type LogSource, staticPods } from '../../domain/logs/source.ts';
-import { readTime } from '../../domain/logs/times.ts';
+import {
+  type CompiledLogFilter,
+  compileLogFilter,
+  compileRegexSearch,
+  type SearchPattern,
+} from '../../domain/logs/filter.ts';
+import { type LogLevel, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
+import { isRequestLog, isSafeLogName, type LogSource, staticPodNames } from '../../domain/logs/source.ts';
+import { parseTimeInput } from '../../domain/logs/times.ts';
 import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usage } from '../usage.ts';
@@ -17,7 +22,7 @@ export interface LogsWanted {
   /** This selects the kernel messages of the previous boot. */
   readonly previous: boolean;
   readonly events: boolean;
-  readonly test: LineTest;
+  readonly test: CompiledLogFilter;
   /** If set, lines before this time (ms since the epoch) are skipped. */
   readonly since: number | null;
   /** If set, lines after this time are skipped. */
@@ -34,30 +39,30 @@ export const requestsHidden = (
   kind: 'json' | 'raw' | 'columns',
   { test }: LogsWanted,
   sources: readonly LogSource[],
-): boolean => kind === 'columns' && test.scan === null && sources.some(hasRequests);
+): boolean => kind === 'columns' && test.scan === null && sources.some(isRequestLog);
 
 /** Returns true if `--tail` counts only matching lines. talosctl cannot do that, so the whole log is read. */
 export const isTailFiltered = ({ tail, test, until }: LogsWanted): boolean =>
   tail !== null && tail > 0 && (test.scan !== null || test.level !== noLevel || until !== null);
 
 function checkName(what: string, name: string): void {
-  if (!isUsableName(name)) throw usage(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
+  if (!isSafeLogName(name)) throw usage(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
 }
 
-function parseGrepOption(grep: string | null): Pattern | null {
+function parseGrepOption(grep: string | null): SearchPattern | null {
   if (grep === null) return null;
   limitRegexBacktracking();
-  const read = regexPattern(grep);
+  const read = compileRegexSearch(grep);
   if ('problem' in read) throw usage(`--grep: ${read.problem}`);
   return read;
 }
 
 /** Accepts level names as logs write them, and the single letters shown at the start of lines. */
-function levelFrom(text: string | null): Level {
+function levelFrom(text: string | null): LogLevel {
   if (text === null) return noLevel;
   const letters: readonly string[] = levelLetters;
   const letter = letters.indexOf(text.toUpperCase());
-  const level = letter > 0 ? (letter as Level) : parseLogLevel(text);
+  const level = letter > 0 ? (letter as LogLevel) : parseLogLevel(text);
   if (level !== noLevel) return level;
   const known = levelNames.slice(1).join(', ');
   throw usage(`--level ${JSON.stringify(sanitizeLine(text))}; use ${known}`);
@@ -70,7 +75,7 @@ const longUnit = /(?<=\d) ?(days?|hours?|hrs?|minutes?|mins?|seconds?|secs?)(?![
 /** Returns the time in ms since the epoch. @throws AppError `configuration` if the text is not a time */
 export function timeFrom(option: string, text: string | null, now: number): number | null {
   if (text === null) return null;
-  const time = readTime(
+  const time = parseTimeInput(
     text.replace(longUnit, (unit) => unit.trim().charAt(0).toLowerCase()),
     now,
   );
@@ -110,7 +115,7 @@ export function readWanted(typed: LogsRequest, now: number): LogsWanted {
   for (const name of typed.services) checkName('service', name);
   for (const name of typed.containers) checkName('container', name);
   const [pods, services] = [true, false].map((isPod) =>
-    typed.services.filter((name) => staticPods.includes(name) === isPod),
+    typed.services.filter((name) => staticPodNames.includes(name) === isPod),
   );
   return {
     nodes: typed.nodes,

@@ -1,7 +1,7 @@
-import { cpuSinceBoot } from '../../domain/cpu.ts';
+import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { unknownStorage } from '../../domain/health/data.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { describeUnknownStorage } from '../../domain/health/data.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { beginCluster } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -45,14 +45,14 @@ export function jsonOutput(state: ClusterState, now: number): Output {
 export function tableOutput(state: ClusterState, now: number): Output {
   const surroundings = {
     etcd: selectEtcd(state),
-    members: lastValue(state.etcdMembers),
+    members: getLastValue(state.etcdMembers),
     clock: now,
     late: selectLate(state),
     configs: null,
   };
   const rows = selectNodes(state.nodes).map((node) => {
-    const cpu = lastValue(node.facts.cpu);
-    return { ...nodeCells(node, surroundings), cpu: percent(cpu && cpuSinceBoot(cpu)) };
+    const cpu = getLastValue(node.facts.cpu);
+    return { ...nodeCells(node, surroundings), cpu: percent(cpu && getCpuPercentSinceBoot(cpu)) };
   });
   const placed = wholeColumns(rows).map((column) =>
     column.name === 'cpu' ? { ...column, title: sinceBoot, width: sinceBoot.length } : column,
@@ -67,7 +67,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
   const data = [
     ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${problemText(state, one)}`),
-    ...unknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
+    ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = releaseLines(selectReleaseNotices(state));
   const lines = [

@@ -1,5 +1,5 @@
 import type { MessageLine } from '../../domain/lines.ts';
-import { guardOfTask } from '../../domain/recovery/guide.ts';
+import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { startEngine } from '../../program/engine.ts';
@@ -49,7 +49,7 @@ export async function withJob(
 ): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
-    const refusal = findPermissionBlocker(setup.settings, guardOfTask[task]);
+    const refusal = findPermissionBlocker(setup.settings, guardedCommandByTask[task]);
     if (refusal !== null) {
       warn(`nothing was changed: ${refusal}`);
       return exitCodes.notHealthy;

@@ -1,4 +1,4 @@
-import { durationText } from '../../domain/duration.ts';
+import { formatDuration } from '../../domain/duration.ts';
 import type { RecoveryPrompter } from './job.ts';
 
 /** A progress line is printed after this much silence. */
@@ -16,7 +16,7 @@ export function keepTalking(prompter: RecoveryPrompter): HeartbeatPrompter {
   let isAsking = false;
   let activeAt = Date.now();
   const lines = (): readonly string[] =>
-    isAsking ? [] : [`still ${current.words} (${durationText(Date.now() - current.since)})`];
+    isAsking ? [] : [`still ${current.words} (${formatDuration(Date.now() - current.since)})`];
   const timer = setInterval(() => {
     if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= silenceMs) void prompter.say(lines());
   }, 1000);

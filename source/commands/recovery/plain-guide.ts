@@ -1,5 +1,5 @@
-import { durationText } from '../../domain/duration.ts';
-import type { RecoveryGuide, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import type { RecoveryNoteKind, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { warn } from '../shared/print.ts';
 import type { RecoveryPrompter } from './job.ts';
@@ -12,7 +12,7 @@ const prefixes: Partial<Record<RecoveryNoteKind, string>> = {
 };
 
 /** Prints plain lines, for scripts and screen readers. `onActivity` is called with the current activity. */
-export function plainGuide(prompter: RecoveryPrompter, onDoing?: (words: string) => void): RecoveryGuide {
+export function plainGuide(prompter: RecoveryPrompter, onDoing?: (words: string) => void): RecoveryUi {
   let current = { words: '', since: 0 };
 
   function doing(words: string): void {
@@ -29,7 +29,7 @@ export function plainGuide(prompter: RecoveryPrompter, onDoing?: (words: string)
         doing(words);
         await prompter.say([words]);
       } else if (Date.now() - prompter.printedAt() >= silenceMs) {
-        await prompter.say([`still waiting after ${durationText(Date.now() - current.since)}`]);
+        await prompter.say([`still waiting after ${formatDuration(Date.now() - current.since)}`]);
       }
     },
     progress: (words) => void prompter.say([words]),

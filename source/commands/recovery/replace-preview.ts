@@ -1,11 +1,11 @@
-import { stillReady } from '../../domain/actions/dead-machine.ts';
+import { stillReadyMessage } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import {
+  emptyReplacementHistory,
   listPendingRemovals,
-  nextReplacement,
-  nothingReplaced,
-  type Removal,
+  nextReplacementStep,
+  type RemovalRequest,
 } from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { whenIn } from '../../program/actions/when-in.ts';
@@ -20,7 +20,7 @@ import { plainText } from '../shared/dialogue.ts';
 import { jsonText, type Output } from '../shared/print.ts';
 
 interface PreviewedStep extends Pick<Preview, 'command' | 'does'> {
-  readonly action: 'snapshot' | Removal['kind'];
+  readonly action: 'snapshot' | RemovalRequest['kind'];
 }
 
 /** Describes what `replace` would do. The fields are listed in docs/dev/json.md. */
@@ -36,7 +36,7 @@ const snapshotStep: PreviewedStep = {
 };
 
 /** Runs the checks that precede the step's confirmation. The step is never confirmed, so it does not run. */
-async function checked(actions: ActionsSource, request: Removal): Promise<ActionStep | undefined> {
+async function checked(actions: ActionsSource, request: RemovalRequest): Promise<ActionStep | undefined> {
   const refusal = actions.begin(request);
   if (refusal === null) await whenIn(actions, 'confirming', 'failed');
   const [step] = (actions.getState()?.plan ?? actions.plan(request)).steps;
@@ -54,7 +54,7 @@ async function buildReplacementPreview(
     previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), []);
   await engine.kubernetesNodes.read();
   const remains = remainsIn(engine.store.getState(), node, actions.plan);
-  const next = nextReplacement(remains, nothingReplaced, Date.now());
+  const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now());
   const target = { name: nodeName(node), address: node.address };
   if (next.kind === 'join') return { verdict: 'nothing to do', node: target, steps: [], findings: [] };
   const blockedBy = (reason: string): ReplacementPreview => ({
@@ -64,9 +64,9 @@ async function buildReplacementPreview(
     findings: [{ status: 'blocked', reason, remedy: null }],
   });
   if (next.kind === 'blocked') return blockedBy(next.message);
-  if (next.kind === 'wait') return blockedBy(stillReady(target.name));
+  if (next.kind === 'wait') return blockedBy(stillReadyMessage(target.name));
   const first = await checked(actions, next.request);
-  const steps = listPendingRemovals(remains, nothingReplaced).flatMap((request, index): PreviewedStep[] => {
+  const steps = listPendingRemovals(remains, emptyReplacementHistory).flatMap((request, index): PreviewedStep[] => {
     const step = index === 0 ? first : actions.plan(request).steps[0];
     if (!step) return [];
     const { command, does } = shown(step);

@@ -1,5 +1,5 @@
-import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { replaceMachine } from '../../program/recovery/replace.ts';
@@ -39,7 +39,7 @@ async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<reado
   while (setup.faults === null) {
     const typed = await prompter.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
-    const read = readTypedAddresses(typed);
+    const read = parseTypedAddresses(typed);
     if (!('problem' in read)) return read.addresses;
     await prompter.say([read.problem]);
   }
@@ -60,7 +60,7 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
     const addresses = exitCode === exitCodes.healthy ? await askForNewMachine(job) : [];
     if (addresses.length === 0) return exitCode;
     await endDialogue();
-    const replacesControlPlane = roleOfNode(node) === 'controlplane';
+    const replacesControlPlane = getNodeRole(node) === 'controlplane';
     await openLiveView(program, { deploy: addresses, replacesControlPlane }, shutdown);
     // This promise never resolves, because the live view now decides when the program ends.
     return new Promise<never>(() => {});

@@ -1,13 +1,13 @@
 import { groupControlPlanes } from '../../domain/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
+  getRestoreStepLabel,
+  listRestoreWarnings,
   type ManualRestoreSnapshot,
   previewRestore,
-  restoreOutlook,
   restorePreviewLines,
-  restoreWarnings,
 } from '../../domain/recovery/restore-preview.ts';
-import { startMemory } from '../../domain/recovery/restore-state.ts';
+import { createRestoreProgress } from '../../domain/recovery/restore-state.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
@@ -51,7 +51,7 @@ export async function planRestore(
   const reader = openRestoreReader(engine, setup, opened, signal);
   const observation = await reader.look();
   const memory = updateRestoreProgress(
-    startMemory(reader.answers.read(observation.orders, observation.now)),
+    createRestoreProgress(reader.answers.read(observation.orders, observation.now)),
     observation,
   );
   let preview = previewRestore(observation, memory);
@@ -63,7 +63,7 @@ export async function planRestore(
     ...(opened.why === null ? [] : [opened.why]),
     ...restorePreviewLines(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
   ];
-  const step = restoreOutlook(observation, preview);
+  const step = getRestoreStepLabel(observation, preview);
   const exitCode = exitCodeByRestoreStep[step];
   if (!isJson) {
     const wrapped = lines.flatMap((line) => (typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`]));
@@ -75,7 +75,7 @@ export async function planRestore(
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
     silent: step === 'has quorum' ? [] : groupControlPlanes(observation.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
-    warnings: restoreWarnings(observation, preview),
+    warnings: listRestoreWarnings(observation, preview),
   };
   return { text: jsonText({ restore }), exitCode };
 }

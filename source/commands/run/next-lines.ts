@@ -1,19 +1,19 @@
-import { durationText } from '../../domain/duration.ts';
-import { getRunUnit, taskTitle } from '../../domain/run/kinds.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/left-running.ts';
-import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
+import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
-import { awaitedNow, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, isComplete, isInFinalCheck } from '../../domain/run/turn.ts';
-import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getCurrentStep, isInFinalCheck, isRunComplete } from '../../domain/run/turn.ts';
+import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/words.ts';
-import { counted, formatShortList } from '../../domain/words.ts';
+import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 
 /** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
 function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): string | null {
-  const took = startedAt === null || endedAt === null ? '' : ` after ${durationText(endedAt - startedAt)}`;
+  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
   const said = words === null || words === '' ? '' : `: ${words}`;
   switch (state) {
     case 'waiting':
@@ -43,8 +43,8 @@ function stepLines(before: RunProgress | null, now: RunProgress): readonly strin
   const turn = getCurrentStep(now.state);
   if (!turn) return [];
   const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
-  const old = isSameStep ? nodeSteps(before) : [];
-  const news = nodeSteps(now).filter((row) =>
+  const old = isSameStep ? buildNodeStepRows(before) : [];
+  const news = buildNodeStepRows(now).filter((row) =>
     isNews(
       old.find(({ name }) => name === row.name),
       row,
@@ -97,13 +97,13 @@ function kindLines(before: RunView, now: RunView): readonly string[] {
 function headLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
   const { nodes } = state.plan;
   return [
-    `${taskTitle(state.plan)}, ${counted(nodes.length, getRunUnit(nodes))}`,
+    `${formatRunTitle(state.plan)}, ${pluralize(nodes.length, getRunUnit(nodes))}`,
     `journal: ${journal}`,
     ...(meanwhile.length === 0 ? [] : ['while you were away:', ...meanwhile]),
   ];
 }
 
-function describeProcessEnd(end: StepEnd): string {
+function describeProcessEnd(end: TalosctlExit): string {
   return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 
@@ -115,9 +115,9 @@ function stepEndLines(before: RunState | null, { step, plan, at }: RunState): re
 }
 
 /** The versions are shown only if they differ, which happens only in a Talos upgrade. */
-function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, own: NodeState) {
+function doneLines({ state, turns }: RunProgress, index: number, node: RunPlanNode, own: RunNodeState) {
   const { startedAt = null, endedAt = null } = turns[index] ?? {};
-  const took = startedAt === null || endedAt === null ? null : durationText(endedAt - startedAt);
+  const took = startedAt === null || endedAt === null ? null : formatDuration(endedAt - startedAt);
   const from = own.before?.version ?? node.fromVersion;
   const words = `${node.name}: ${describeRunNode(state, index)}`;
   if (from === node.toVersion) return [took === null ? words : `${words}; took ${took}`];
@@ -125,7 +125,7 @@ function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, 
 }
 
 /** Describes the result of a node whose turn is over. */
-function verdictLines(run: RunProgress, index: number, node: RunNode, own: NodeState): readonly string[] {
+function verdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
   if (own.state === 'done') return doneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
@@ -143,7 +143,7 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
   return plan.nodes.flatMap((node, index) => {
     const [old, own] = [before?.nodes[index], nodes[index]];
     if (!own) return [];
-    const reportedFields = (one: NodeState | undefined) => [
+    const reportedFields = (one: RunNodeState | undefined) => [
       one?.state,
       one?.state === 'failed' && [one.condition, one.reasons],
     ];
@@ -183,7 +183,7 @@ const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '
 
 /** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
 function nextStep(state: RunState): readonly string[] {
-  const next = isComplete(state) ? describeNextUpgradeStep(state) : null;
+  const next = isRunComplete(state) ? describeNextUpgradeStep(state) : null;
   return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
 }
 
@@ -219,12 +219,12 @@ function snapshotLines(before: RunState | null, { snapshot }: RunState): readonl
 function activityLines(before: RunProgress | null, { activity }: RunProgress, at: number): readonly string[] {
   if (!activity || before?.activity?.words === activity.words) return [];
   const { words, until } = activity;
-  return [until === null || until <= at ? words : `${words}, for ${durationText(until - at)} at most`];
+  return [until === null || until <= at ? words : `${words}, for ${formatDuration(until - at)} at most`];
 }
 
 function remedyLines(before: RunState | null, now: RunState): readonly string[] {
-  const said = before ? listDistinctRemedies(awaitedNow(before)) : [];
-  return listDistinctRemedies(awaitedNow(now)).flatMap((remedy) =>
+  const said = before ? listDistinctRemedies(getAwaitedBlockers(before)) : [];
+  return listDistinctRemedies(getAwaitedBlockers(now)).flatMap((remedy) =>
     said.includes(remedy) ? [] : [`what to do: ${remedy}`],
   );
 }

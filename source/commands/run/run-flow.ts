@@ -1,6 +1,6 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { hasSucceeded } from '../../domain/run/turn.ts';
+import { hasRunSucceeded } from '../../domain/run/turn.ts';
 import { whenIs } from '../../state/pause.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -52,7 +52,7 @@ function getFollowResult(view: RunView, isReportAwaited: boolean): RunEnd | null
   if (run.state.phase !== 'ended') return null;
   const isReportComing = run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
   if (isReportComing) return null;
-  return hasSucceeded(run.state) ? 'complete' : 'incomplete';
+  return hasRunSucceeded(run.state) ? 'complete' : 'incomplete';
 }
 
 /** Shows a run and asks its questions, until it ends or the user leaves. */
@@ -159,7 +159,7 @@ export async function finishRun(
   dialogue: RunDialogue,
   now: () => number,
 ): Promise<number> {
-  const blockedEvictions = () => lastValue(survey.getState().cluster.kubernetes)?.blocked ?? [];
+  const blockedEvictions = () => getLastValue(survey.getState().cluster.kubernetes)?.blocked ?? [];
   const end = await followRun({ dialogue, run, shown, blockedEvictions, now });
   return end === 'complete' ? exitCodes.healthy : exitCodes.notHealthy;
 }

@@ -1,10 +1,10 @@
 import type { CheckStatus, PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { actions } from '../../domain/run/kinds.ts';
+import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import { awaitedNow } from '../../domain/run/storage-wait.ts';
+import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
-import type { Choice, RunState } from '../../domain/run/types.ts';
+import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { choiceQuestion, isTyped } from '../../ui/pages/run-view.ts';
@@ -14,8 +14,8 @@ import { option, type Question, type QuestionOption } from '../shared/question.t
 export type Intent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
   /** The user must first confirm this choice by typing its word. */
-  | { readonly kind: 'want'; readonly choice: Choice }
-  | { readonly kind: 'choose'; readonly choice: Choice }
+  | { readonly kind: 'want'; readonly choice: RunUserChoice }
+  | { readonly kind: 'choose'; readonly choice: RunUserChoice }
   | { readonly kind: 'pause' | 'resume' | 'support' | 'back' | 'quit' };
 
 /** A question about the run, with the intent of each possible answer. */
@@ -27,23 +27,25 @@ export interface RunQuestion {
 
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
 export interface RunChoiceWanted {
-  readonly choice: Choice;
+  readonly choice: RunUserChoice;
   readonly stateKey: string;
 }
 
 /** The key changes when the node, phase or question changes, or when an override would cover something else. */
 export const getRunStateKey = (state: RunState): string =>
-  [state.phase, state.at, state.ticket, ...awaitedNow(state).flatMap(({ key, extent }) => [key, extent])].join(' ');
+  [state.phase, state.at, state.ticket, ...getAwaitedBlockers(state).flatMap(({ key, extent }) => [key, extent])].join(
+    ' ',
+  );
 
 type Offer = readonly [QuestionOption, Intent];
 
-const toIntent = (choice: Choice): Intent => ({
+const toIntent = (choice: RunUserChoice): Intent => ({
   kind: isTyped(choice) ? 'want' : 'choose',
   choice,
 });
 
 /** The option has only a label, such as "skip" or "abort", and no description. */
-const short = (choice: Choice): Offer => [option(choice), toIntent(choice)];
+const short = (choice: RunUserChoice): Offer => [option(choice), toIntent(choice)];
 
 const pause: Offer = [option('pause'), { kind: 'pause' }];
 const resume: Offer = [option('continue'), { kind: 'resume' }];
@@ -90,7 +92,7 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
     ...(checks.length === 0
       ? []
       : [
-          `Before ${name} ${actions[state.action].takesDown ? 'goes down' : 'is changed'}: ${formatCheckCounts(checks)}.`,
+          `Before ${name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}: ${formatCheckCounts(checks)}.`,
         ]),
     ...asked.warnings.map((warning) => `Warning: ${warning}`),
     ...asked.does,
@@ -131,7 +133,7 @@ function busy({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function confirmChoiceQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
+function confirmChoiceQuestion({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion {
   const name = getCurrentStep(state)?.node.name ?? 'it';
   const { word, purpose } = isTyped(choice)
     ? choiceQuestion(choice, state)

@@ -1,10 +1,10 @@
-import { describeLastSeen, durationText, usualTime } from '../../domain/duration.ts';
+import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { describeDrainDelay, lateEvictions } from '../../domain/run/choice-words.ts';
-import { staysAway } from '../../domain/run/kinds.ts';
-import { getStepDurationKind, nodeSteps } from '../../domain/run/node-steps.ts';
+import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-words.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-steps.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
-import { getCurrentStep, taskAt } from '../../domain/run/turn.ts';
+import { getCurrentStep, getTaskAt } from '../../domain/run/turn.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
@@ -41,30 +41,30 @@ interface Moment {
 
 function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boolean): readonly string[] {
   if (!step || step.endedAt !== null) return [];
-  const { pods, options } = describeDrainDelay(lateEvictions(step.told.evictions, at), blocked, at);
+  const { pods, options } = describeDrainDelay(filterSlowEvictions(step.told.evictions, at), blocked, at);
   return [...pods.map((pod) => `drain: ${pod}`), ...(isWhole ? options : [])];
 }
 
 /** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
 function rowLines(run: RunProgress, at: number): readonly string[] {
   const name = getCurrentStep(run.state)?.node.name;
-  const row = nodeSteps(run).find(({ state }) => state === 'running');
+  const row = buildNodeStepRows(run).find(({ state }) => state === 'running');
   if (name === undefined || !row || run.state.phase !== 'working') return [];
-  const since = row.startedAt === null ? '' : ` since ${durationText(at - row.startedAt)}`;
+  const since = row.startedAt === null ? '' : ` since ${formatDuration(at - row.startedAt)}`;
   const said = row.words === null || row.words === '' ? '' : `: ${row.words}`;
   const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
   return [
     `${name}: ${row.name}${since}${said}`,
     ...(isAway
       ? [
-          `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
+          `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !isDownAfterTask(getTaskAt(run.state.plan, run.state.at)))}`,
         ]
       : []),
   ];
 }
 
 function activityLines({ activity }: RunProgress, at: number): readonly string[] {
-  return activity ? [`${activity.words}, since ${durationText(at - activity.since)}`] : [];
+  return activity ? [`${activity.words}, since ${formatDuration(at - activity.since)}`] : [];
 }
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
@@ -94,7 +94,9 @@ export function fullRunStatusLines(view: RunView, moment: Moment): readonly stri
     ...(view.kind === 'theirs' ? [view.words] : []),
     ...(trial === null ? [] : [trial]),
     ...state.plan.nodes.map(({ name }, index) => aboutNode(name, describeRunNode(state, index))),
-    ...(isWorking ? [`per node: ${usualTime(listDoneNodeDurations(run), getStepDurationKind(state))}`] : []),
+    ...(isWorking
+      ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
+      : []),
     ...rowLines(run, moment.at),
     ...activityLines(run, moment.at),
     ...drainLines(run, moment, true),

@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { upgradeIn } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/turn.ts';
 import { folderOpener } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import { startEngine } from '../../program/engine.ts';
@@ -24,7 +24,7 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
   if (run.state.phase === 'ended') return [];
   const { task } = run.state.plan;
-  const command = upgradeIn(task) ? ['upgrade-k8s'] : task.kind === 'apply' ? ['apply'] : ['upgrade', '--plain'];
+  const command = getKubeUpgrade(task) ? ['upgrade-k8s'] : task.kind === 'apply' ? ['apply'] : ['upgrade', '--plain'];
   return [
     ...(left.length === 0 ? ['left: nothing is in progress; no node goes down on its own'] : []),
     ...left.map((sentence) => `left: ${sentence}`),

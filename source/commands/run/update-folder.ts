@@ -1,10 +1,10 @@
-import { placeText } from '../../domain/drift/difference.ts';
+import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { leftBehind } from '../../domain/drift/meaning.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { upgradeIn } from '../../domain/run/turn.ts';
-import { partsIn } from '../../domain/upgrade-k8s/images.ts';
-import { counted, listed } from '../../domain/words.ts';
+import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { getKubeUpgrade } from '../../domain/run/turn.ts';
+import { findChangedKubernetesParts } from '../../domain/upgrade-k8s/images.ts';
+import { formatNameList, pluralize } from '../../domain/words.ts';
 import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { readLive } from '../../state/preflight/read-live.ts';
@@ -20,9 +20,9 @@ function olderVersions({ nodes }: DriftState): readonly string[] {
     one.kind !== 'compared'
       ? []
       : one.drift.differences.flatMap((difference, index) => {
-          const versions = leftBehind(difference);
+          const versions = getFolderVersionUpdate(difference);
           const place = one.places?.[index];
-          const where = place ? `${place.file}:${place.line}` : `${one.file}, ${placeText(difference)}`;
+          const where = place ? `${place.file}:${place.line}` : `${one.file}, ${formatConfigLocation(difference)}`;
           return versions ? [`${where}: ${versions.from} → ${versions.to}`] : [];
         }),
   );
@@ -34,7 +34,7 @@ const withoutComment = (line: string): string => line.replace(/\s#.*$/, '').trim
 /** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
 function partsLeftOut({ nodes }: DriftState): readonly string[] {
   const differences = Object.values(nodes).flatMap((one) => (one.kind === 'compared' ? one.drift.differences : []));
-  return partsIn(differences.filter(({ folder }) => folder === undefined));
+  return findChangedKubernetesParts(differences.filter(({ folder }) => folder === undefined));
 }
 
 /** The operations that update the versions in the user's folder after an upgrade. */
@@ -58,14 +58,14 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
   }
   const [unread, ...more] = Object.values(source.getState().nodes).filter(({ kind }) => kind === 'unread');
   if (unread?.kind === 'unread') {
-    const count = counted(more.length + 1, 'node');
+    const count = pluralize(more.length + 1, 'node');
     await dialogue.say([`${folder.path} could not be compared with ${count}: ${unread.reason}`]);
   }
   const missing = partsLeftOut(source.getState());
   if (missing.length > 0) {
     await dialogue.say([
-      `${folder.path} does not set the images of ${listed(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
-      `To add them, press ${userKey('compare', 'c')} in the live view, then ${userKey('copy-for-folder', 'Y')} on each.`,
+      `${folder.path} does not set the images of ${formatNameList(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
+      `To add them, press ${actionKeyLabel('compare', 'c')} in the live view, then ${actionKeyLabel('copy-for-folder', 'Y')} on each.`,
     ]);
   }
   if (olderVersions(source.getState()).length === 0) return;
@@ -111,7 +111,7 @@ export function hasUpgraded(view: RunView): boolean {
   // A finished step may have broken later and stopped the run.
   const wasStopped = outcome === 'aborted' && disturbances.length > 0;
   const hasFailed = wasStopped || nodes.some(({ state, starts }) => starts > 0 && state !== 'done');
-  const isUpgrade = plan.task.kind === 'upgrade' || (upgradeIn(plan.task) !== null && !hasFailed);
+  const isUpgrade = plan.task.kind === 'upgrade' || (getKubeUpgrade(plan.task) !== null && !hasFailed);
   return isUpgrade && nodes.some(({ state }) => state === 'done');
 }
 

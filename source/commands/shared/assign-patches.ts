@@ -1,4 +1,4 @@
-import { assignmentLines, howToReassign, reassigned, toNodesByPatch } from '../../domain/drift/assignment.ts';
+import { assignmentLines, reassignHint, reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { unconfirmedPatches } from '../../program/drift/drift.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { Dialogue } from './dialogue.ts';
@@ -17,11 +17,11 @@ export async function askAboutPatches(
       text: ['Which nodes get which patch? They are applied in this order:', ...assignmentLines(patches)],
       typed: { word: 'yes', prompt: 'Type yes to save this in config.json' },
       options: [option('quit')],
-      other: howToReassign,
+      other: reassignHint,
     });
     if (answer.kind === 'option') return false;
     if (answer.kind === 'typed') break;
-    const changed = reassigned(patches, answer.text, open.nodes);
+    const changed = reassignPatch(patches, answer.text, open.nodes);
     if ('problem' in changed) await dialogue.say([changed.problem]);
     else patches = changed;
   }

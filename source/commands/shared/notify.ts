@@ -1,6 +1,6 @@
 import type { NotifySettings } from '../../config/settings.ts';
-import { describeHealthChanges, isOfHealth } from '../../domain/changes/looks.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { describeHealthChanges, isHealthChange } from '../../domain/changes/looks.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { followOwnWork, type OwnWorkOptions } from '../../state/changes/own-work.ts';
 import { reportHealthChanges } from '../../state/changes/tell-changes.ts';
 import { reportUnansweredQuestions } from '../../state/changes/tell-questions.ts';
@@ -85,7 +85,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
   });
   const notifyAboutCluster = (words: string): void => {
     const { clusterName, context } = cluster.getState();
-    notify(`Talos ${lastValue(clusterName) ?? context}: ${words}`);
+    notify(`Talos ${getLastValue(clusterName) ?? context}: ${words}`);
   };
   const startedAt = Date.now();
   const awayMs = (): number => Date.now() - Math.max(startedAt, typedAt());
@@ -101,7 +101,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
       pauseMs: settings.pause,
       shouldReportNew: false,
       decideReport: (key, change) => {
-        if (!isOfHealth(change)) return 'drop';
+        if (!isHealthChange(change)) return 'drop';
         // A user who is typing already sees the change on the screen.
         return own.decideReport(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
       },

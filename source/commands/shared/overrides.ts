@@ -1,5 +1,5 @@
 import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
-import { openBlockers } from '../../domain/preflight/finding.ts';
+import { listOpenBlockers } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { Dialogue } from './dialogue.ts';
 import { option } from './question.ts';
@@ -7,7 +7,7 @@ import { option } from './question.ts';
 /** Finds the blockers that `--override` names. An unmatched key is ignored, because its cause may be gone. */
 export function namedOverrides({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
   return checks.flatMap(({ id, findings }) =>
-    openBlockers(findings).flatMap(({ address, key }) =>
+    listOpenBlockers(findings).flatMap(({ address, key }) =>
       key !== undefined && keys.includes(key) ? [{ check: id, address, key }] : [],
     ),
   );

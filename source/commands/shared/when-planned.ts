@@ -1,5 +1,5 @@
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 
@@ -14,7 +14,7 @@ export function whenPlanned(
   engine: Pick<Engine, 'store' | 'surveyStore'>,
   power: Pick<PowerSource, 'plan'>,
   request: PowerRequest,
-  isRead: (survey: Survey) => boolean,
+  isRead: (survey: PlanSurvey) => boolean,
 ): Promise<PowerPlan> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => end(), planMs);

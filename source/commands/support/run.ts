@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
-import { distinctNames } from '../../domain/support/distinct-names.ts';
+import { encryptedBundleText, sharingWarningText } from '../../domain/support/about.ts';
+import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import { describeBundle } from '../../domain/support/words.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
@@ -46,7 +46,7 @@ function buildSupportTargets(
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
   const at = Date.now();
-  return distinctNames(nodes).map(({ address, name }) => {
+  return withUniqueNames(nodes).map(({ address, name }) => {
     const own = bundleName(name, at, isEncrypted);
     return { address, name, file: isPlace ? path.join(place, own) : ofNode(place, name, nodes.length === 1) };
   });
@@ -133,7 +133,7 @@ async function run(
   stopTelling();
   const { parts } = files.getState();
   for (const part of parts) for (const problem of listBundleProblems(part)) warn(`${part.name}: ${problem}`);
-  if (parts.some((part) => getBundle(part) !== null)) warn(isEncrypted ? onlyForSideroLabs : beforeItIsGivenAway);
+  if (parts.some((part) => getBundle(part) !== null)) warn(isEncrypted ? encryptedBundleText : sharingWarningText);
   return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
 }
 

@@ -1,7 +1,7 @@
 import type { Failure } from '../../domain/failure.ts';
-import { getLoadError, lastValue, loading } from '../../domain/loaded.ts';
+import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { listed } from '../../domain/words.ts';
+import { formatNameList } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
@@ -61,7 +61,7 @@ interface PartFailure extends Failure {
 
 const isRead = ({ state }: NodeTabReadings): boolean => {
   const readings = Object.values(state.readings);
-  return readings.length === 0 || readings.some(({ loaded }) => lastValue(loaded) !== null);
+  return readings.length === 0 || readings.some(({ loaded }) => getLastValue(loaded) !== null);
 };
 
 /** These errors mean that the talosctl in use is too old, not the node. */
@@ -129,7 +129,7 @@ const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => dept
 function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
   const same = Map.groupBy(listPartFailures(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
-    const parts = listed(failures.map(({ asked }) => asked));
+    const parts = formatNameList(failures.map(({ asked }) => asked));
     const hint = failures[0]?.hint ?? null;
     const what = isRead(node) ? `${parts} could not be read` : 'could not be read';
     return `${what}: ${message}${hint === null ? '' : `\n→ ${hint}`}`;
@@ -154,7 +154,7 @@ const isOfLiveView = ({ from = [], isOfAll }: Section): boolean => from.length =
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
 function withReason(section: Section, { state }: NodeTabReadings): Section {
-  const errors = (section.from ?? []).map((key) => getLoadError(state.readings[key]?.loaded ?? loading));
+  const errors = (section.from ?? []).map((key) => getLoadError(state.readings[key]?.loaded ?? loadingState));
   const [main] = errors;
   if (main?.kind === 'unimplemented') return { ...section, none: `– ${main.message}` };
   const isReadable = !errors.some((error) => error !== null && error.kind !== 'unimplemented');
@@ -191,7 +191,7 @@ export function tabText(
 function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, unknown>> {
   const values = Object.entries(state.readings).map(([key, { loaded }]) => {
     const [part = '', ...words]: readonly string[] = JSON.parse(key);
-    const value = lastValue(loaded);
+    const value = getLastValue(loaded);
     return { part, value, detail: value === null ? -1 : words.length };
   });
   const bestLast = values.toSorted((a, b) => a.detail - b.detail);
@@ -208,7 +208,7 @@ export function tabJson(
   const { json } = tabs[command.tab];
   const all = nodes.map((node) => ({
     address: node.node.address,
-    hostname: lastValue(node.node.facts.hostname) ?? node.node.announced.hostname,
+    hostname: getLastValue(node.node.facts.hostname) ?? node.node.announced.hostname,
     told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
     errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));

@@ -1,4 +1,4 @@
-import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
+import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { offerManifests } from '../../program/upgrade-k8s/manifests.ts';
 import type { PlainSession } from '../run/talk.ts';
@@ -6,7 +6,7 @@ import { updateFolder } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { option } from '../shared/question.ts';
 
-const inLines = (dialogue: Dialogue): ManifestsGuide => ({
+const inLines = (dialogue: Dialogue): ManifestsPrompter => ({
   say: dialogue.say,
   doing: (words) => dialogue.say([words]),
   async ask({ key, text, command, word, purpose, decline }) {

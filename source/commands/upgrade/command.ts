@@ -1,10 +1,10 @@
-import type { Order } from '../../domain/preflight/plan.ts';
+import type { UpgradeOrder } from '../../domain/preflight/plan.ts';
 import type { WantedUpgrade } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
 import { needsCursor, needsTerminal, splitCommaLists, usage } from '../usage.ts';
 
-const orders: readonly Order[] = ['controlplanes-first', 'workers-first'];
+const orders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
 
 const options = {
   to: {
@@ -28,7 +28,7 @@ const options = {
   },
 } as const;
 
-function parseOrderOption(text: string | undefined): Order | null {
+function parseOrderOption(text: string | undefined): UpgradeOrder | null {
   if (text === undefined) return null;
   const known = orders.find((order) => order === text);
   if (known) return known;

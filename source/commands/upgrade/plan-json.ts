@@ -1,4 +1,4 @@
-import type { ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { getPlannedCommandWords, shownCommand } from '../../program/shown-command.ts';
@@ -43,7 +43,7 @@ function nodeObject(node: NodePlan, identity: TalosctlIdentity) {
 
 function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, releases: ReleaseTable) {
   const { identity, clusterName, isPractice } = heading;
-  const { path, step, nodes, checks, steps }: Plan = plan;
+  const { path, step, nodes, checks, steps }: UpgradePlan = plan;
   return {
     schema: 1,
     cluster: { name: clusterName, context: identity.context, practice: isPractice, answers: isAnswered },

@@ -1,6 +1,10 @@
-import type { Check, ImageChoice, NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
+import type { Check, ImageChoice, NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
+import {
+  describeExtensionOutcome,
+  describeImageOrigin,
+  formatSchematicChange,
+} from '../../domain/upgrade/image-words.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
@@ -11,7 +15,7 @@ import { countsText, findingLines, pathLines, planVerdict, upgradePathText } fro
 import { lineToText, statusGlyphs } from '../../ui/text/lines.ts';
 
 export interface PlanOutcome {
-  readonly plan: Plan;
+  readonly plan: UpgradePlan;
   /** This is false if no node responds, in which case nothing in the plan is reliable. */
   readonly isAnswered: boolean;
 }
@@ -30,17 +34,17 @@ const labelled = (label: string, text: string): string => `${indent}${label.padE
 
 /** Describes the schematic and extensions. An unchanged schematic is omitted, because the image names it. */
 function contentLines(choice: ImageChoice): readonly string[] {
-  const change = schematicChange(choice);
+  const change = formatSchematicChange(choice);
   return [
     ...(change === null ? [] : [labelled('schematic', change)]),
-    ...(choice.extensions.length === 0 ? [] : [labelled('extensions', extensionsText(choice))]),
+    ...(choice.extensions.length === 0 ? [] : [labelled('extensions', describeExtensionOutcome(choice))]),
   ];
 }
 
 function imageLines(choice: ImageChoice): readonly string[] {
   const { image, notes } = choice;
   return [
-    labelled('image', image === null ? howText(choice) : `${image} (${howText(choice)})`),
+    labelled('image', image === null ? describeImageOrigin(choice) : `${image} (${describeImageOrigin(choice)})`),
     ...(image === null ? [] : contentLines(choice)),
     ...notes.map((note) => labelled('note', note)),
   ];
@@ -61,7 +65,7 @@ function upgradedLines(node: NodePlan, number: string): readonly string[] {
 }
 
 /** Lists the nodes to upgrade in order with their images, and then the other nodes with the reason. */
-function nodeLines({ nodes }: Plan): readonly string[] {
+function nodeLines({ nodes }: UpgradePlan): readonly string[] {
   const going = nodes.filter(({ part }) => part === 'upgrade');
   const others = nodes.filter(({ part }) => part !== 'upgrade');
   const numberWidth = String(going.length).length;
@@ -83,7 +87,7 @@ export interface Heading {
   readonly isPractice: boolean;
 }
 
-function pathSection({ path, step }: Plan): readonly string[] {
+function pathSection({ path, step }: UpgradePlan): readonly string[] {
   if (path.steps.length === 0) return [];
   return [
     `Path: ${upgradePathText(path, step)}`,
@@ -93,7 +97,7 @@ function pathSection({ path, step }: Plan): readonly string[] {
 }
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function checkLines({ status, title, summary, findings }: Check, plan: Plan): readonly string[] {
+function checkLines({ status, title, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
   const nameOf = ({ address, reason }: Finding): string | null => {
     const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
     return name === null || reason.includes(name) ? null : name;
@@ -105,12 +109,16 @@ function checkLines({ status, title, summary, findings }: Check, plan: Plan): re
   ];
 }
 
-function checksSection(plan: Plan): readonly string[] {
+function checksSection(plan: UpgradePlan): readonly string[] {
   return [`Checks: ${countsText(plan)}`, ...plan.checks.flatMap((check) => checkLines(check, plan)), ''];
 }
 
 /** The lines are valid shell input, with comments that say what the commands are for. */
-function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: TalosctlIdentity): readonly string[] {
+function stepLines(
+  { title, commands }: PlannedStep,
+  { nodes }: UpgradePlan,
+  identity: TalosctlIdentity,
+): readonly string[] {
   const down = nodes.filter(
     ({ command, meanwhile }) => command !== null && commands.includes(command) && meanwhile.length > 0,
   );
@@ -123,7 +131,7 @@ function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: 
   ];
 }
 
-function commandsSection(plan: Plan, { identity, isPractice }: Heading): readonly string[] {
+function commandsSection(plan: UpgradePlan, { identity, isPractice }: Heading): readonly string[] {
   if (plan.steps.length === 0) return [];
   // If the path starts with a Kubernetes upgrade, these commands themselves remove the blocker.
   const isFirst = plan.path.steps[0]?.kind === 'kubernetes';

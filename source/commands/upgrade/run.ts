@@ -1,10 +1,10 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import type { Choices } from '../../domain/preflight/plan.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
-import { releases as knownReleases, type ReleaseTable, typedVersion } from '../../domain/releases.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
+import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
-import { defaultTarget } from '../../domain/upgrade/targets.ts';
+import { chooseDefaultTarget } from '../../domain/upgrade/targets.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../program/program-options.ts';
@@ -26,13 +26,13 @@ import { type Heading, type PlanOutcome, planText } from './plan-text.ts';
 const longMs = 3000;
 
 interface SurveySource {
-  getState(): Survey;
+  getState(): PlanSurvey;
   subscribe(listener: () => void): () => void;
 }
 
 /** Returns what `talosctl health` is waiting for, e.g. "etcd to be healthy", or null. */
-function waitingFor({ cluster }: Survey): string | null {
-  const steps = lastValue(cluster.health)?.steps ?? [];
+function waitingFor({ cluster }: PlanSurvey): string | null {
+  const steps = getLastValue(cluster.health)?.steps ?? [];
   return steps.find(({ state }) => state === 'waiting')?.name ?? null;
 }
 
@@ -60,12 +60,12 @@ const surveyDeadlineMs = 180_000;
 
 /** Another command's changed choices, with lines to print before the plan and fields to add to the JSON. */
 export interface Adjusted {
-  readonly choices: Choices;
+  readonly choices: UpgradeChoices;
   readonly lines: readonly string[];
   readonly json: object;
 }
 
-type Adjust = (setup: ClusterSetup, engine: Engine, choices: Choices) => Promise<Adjusted>;
+type Adjust = (setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) => Promise<Adjusted>;
 
 interface Job {
   readonly adjust?: Adjust | undefined;
@@ -75,7 +75,7 @@ interface Job {
   readonly releases: ReleaseTable;
 }
 
-function choose({ upgrade, setup, target }: Job, state: ClusterState): Choices {
+function choose({ upgrade, setup, target }: Job, state: ClusterState): UpgradeChoices {
   return whileAnswered(state, () => choicesFrom(target, upgrade, setup.settings.upgrade, selectNodes(state.nodes)));
 }
 
@@ -84,8 +84,8 @@ const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null
 /** As in the wizard, the default target is the newest release that the cluster can reach. */
 function withTarget(job: Job, state: ClusterState): Job {
   if (isNamed(job.target)) return job;
-  const versions = selectNodes(state.nodes).map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
-  const found = defaultTarget(versions, job.releases);
+  const versions = selectNodes(state.nodes).map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
+  const found = chooseDefaultTarget(versions, job.releases);
   if (found === null) return job;
   const { version, isNewer } = found;
   warn(
@@ -118,7 +118,7 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
 
 function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState): Heading {
   return {
-    clusterName: lastValue(state.clusterName) ?? state.context,
+    clusterName: getLastValue(state.clusterName) ?? state.context,
     identity: transport.identity,
     isPractice: faults !== null,
   };
@@ -142,7 +142,7 @@ async function createDryRunContext(upgrade: WantedUpgrade, setup: ClusterSetup):
   const refreshed = list?.refresh().then((outcome) => outcome === null || warn(outcome));
   // The command waits for a fresh release list only if it would fail without one.
   const to = upgrade.to ?? configured.to;
-  if (to !== null && typedVersion(to, releases) === 'no release') await refreshed;
+  if (to !== null && parseVersionInput(to, releases) === 'no release') await refreshed;
   const { target, note } = readTarget(upgrade, configured, releases);
   if (note !== null) warn(note);
   return { upgrade, setup, target, releases };
@@ -150,8 +150,8 @@ async function createDryRunContext(upgrade: WantedUpgrade, setup: ClusterSetup):
 
 /** Rejects a target that no cluster could accept, before looking for talosctl. @throws AppError `configuration` */
 function checkTyped({ to, image }: WantedUpgrade): void {
-  const isInvalidVersion = to !== null && typedVersion(to, knownReleases) === 'no version';
-  readTarget({ to: isInvalidVersion ? to : null, image }, { to: null, installerImage: null }, knownReleases);
+  const isInvalidVersion = to !== null && parseVersionInput(to, builtInReleases) === 'no version';
+  readTarget({ to: isInvalidVersion ? to : null, image }, { to: null, installerImage: null }, builtInReleases);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { openDoctor } from '../../program/doctor/doctor.ts';
 import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -36,7 +36,7 @@ function detailLines(details: readonly Detail[]): readonly string[] {
     const shown = linesOfDetail(
       detail,
       maxLinesPerValue,
-      (lines) => `… ${counted(lines - maxLinesPerValue, 'more line')}`,
+      (lines) => `… ${pluralize(lines - maxLinesPerValue, 'more line')}`,
     );
     const lines = detail.kind === 'value' ? shown : shown.flatMap((line) => wrapWords(line, columns - width - 4));
     return lines.map((line, at) => `  ${(at === 0 ? (detail.label ?? '') : '').padEnd(width)}${line}`);

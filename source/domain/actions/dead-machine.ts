@@ -1,5 +1,5 @@
 import { toCanonicalHost } from '../address.ts';
-import type { MemberView } from '../etcd-members.ts';
+import type { EtcdMemberView } from '../etcd-members.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
@@ -9,18 +9,18 @@ import { type NodeRecord, nodeName } from '../node.ts';
  */
 
 /** The names and addresses that identify an unresponsive machine. */
-interface SilentMachine {
+interface MachineIdentifiers {
   readonly names: readonly string[];
   readonly hosts: readonly string[];
 }
 
 /** Only the node's listed address is used, because its other discovered addresses may belong to another machine. */
-export const getMachineIdentifiers = (node: NodeRecord | null, member: MemberView | null): SilentMachine => ({
+export const getMachineIdentifiers = (node: NodeRecord | null, member: EtcdMemberView | null): MachineIdentifiers => ({
   names: [...(node ? [getKubernetesName(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
   hosts: [...(node ? [node.address] : []), ...(member?.peerHosts ?? [])],
 });
 
-interface NodeObjectFacts {
+interface NodeObjectIdentity {
   readonly name: string;
   readonly addresses?: readonly string[];
 }
@@ -31,8 +31,8 @@ interface NodeObjectFacts {
  * name.
  * @param nodes - all known machines
  */
-export function findMachineNodeObjects<T extends NodeObjectFacts>(
-  { names, hosts }: SilentMachine,
+export function findMachineNodeObjects<T extends NodeObjectIdentity>(
+  { names, hosts }: MachineIdentifiers,
   objects: readonly T[],
   nodes: readonly NodeRecord[],
 ): readonly T[] {
@@ -43,11 +43,12 @@ export function findMachineNodeObjects<T extends NodeObjectFacts>(
   return [...new Set([...byName, ...byAddress])];
 }
 
-export const stillReady = (name: string): string =>
+export const stillReadyMessage = (name: string): string =>
   `${name} is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute`;
 
-export const stillChecking = (name: string): string => `still checking whether ${name} responds; try again in a moment`;
+export const stillCheckingMessage = (name: string): string =>
+  `still checking whether ${name} responds; try again in a moment`;
 
 /** `reason` explains why Kubernetes cannot be read. */
-export const deathUnconfirmed = (name: string, reason: string): string =>
+export const deathUnconfirmedMessage = (name: string, reason: string): string =>
   `Kubernetes cannot be read (${reason}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;

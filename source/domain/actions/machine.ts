@@ -1,42 +1,48 @@
 import type {
-  ActionAdvance,
+  ActionCommandOutcome,
   ActionEvent,
   ActionPlan,
-  ActionProgress,
   ActionState,
   ActionStep,
-  CommandEnd,
+  ActionStepProgress,
+  ActionTransition,
 } from './types.ts';
 
 type ActionEventOfType<Type extends ActionEvent['type']> = Extract<ActionEvent, { readonly type: Type }>;
 
-const untouched: ActionProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
+const initialStepProgress: ActionStepProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
 
-const stay = (state: ActionState): ActionAdvance => ({ state, effects: [] });
+const withoutEffects = (state: ActionState): ActionTransition => ({ state, effects: [] });
 
-const getCurrentProgress = ({ progress, at }: ActionState): ActionProgress => progress[at] ?? untouched;
+const getCurrentProgress = ({ progress, at }: ActionState): ActionStepProgress => progress[at] ?? initialStepProgress;
 
 /** True while a command may be running or its result is being checked. This phase cannot be cancelled. */
 export function isActionInProgress(state: ActionState): boolean {
-  const { state: own } = getCurrentProgress(state);
-  return own === 'working' || own === 'watching';
+  const { state: phase } = getCurrentProgress(state);
+  return phase === 'working' || phase === 'watching';
 }
 
 /**
  * Returns the state and effects of a request before its first event.
  * @throws RangeError if two steps have the same key
  */
-export function startAction(plan: ActionPlan): ActionAdvance {
+export function createInitialActionState(plan: ActionPlan): ActionTransition {
   if (new Set(plan.steps.map(({ key }) => key)).size < plan.steps.length) {
     throw new RangeError('a step is in the plan twice');
   }
-  return toCheck({ plan, at: 0, progress: plan.steps.map(() => untouched), ticket: 0, isOver: false });
+  return checkCurrentStep({
+    plan,
+    at: 0,
+    progress: plan.steps.map(() => initialStepProgress),
+    ticket: 0,
+    isOver: false,
+  });
 }
 
-type Phase = ActionProgress['state'];
+type StepPhase = ActionStepProgress['state'];
 
 /** Lists the phases of the current step in which each event is valid. Null means any phase. */
-const phases: Readonly<Record<ActionEvent['type'], readonly Phase[] | null>> = {
+const validPhasesByEvent: Readonly<Record<ActionEvent['type'], readonly StepPhase[] | null>> = {
   checked: ['checking'],
   confirmed: ['confirming'],
   outdated: ['confirming'],
@@ -49,62 +55,68 @@ const phases: Readonly<Record<ActionEvent['type'], readonly Phase[] | null>> = {
 };
 
 /** A cancelled request does not resume. */
-function isExpected(state: ActionState, event: ActionEvent): boolean {
+function isEventExpected(state: ActionState, event: ActionEvent): boolean {
   if ('ticket' in event && event.ticket !== state.ticket) return false;
   if (state.isOver && !isActionInProgress(state)) return false;
-  return phases[event.type]?.includes(getCurrentProgress(state).state) ?? true;
+  return validPhasesByEvent[event.type]?.includes(getCurrentProgress(state).state) ?? true;
 }
 
 /** Returns the next state and its effects. `now` is in ms since the epoch. */
-export function advanceAction(state: ActionState, event: ActionEvent, now: number): ActionAdvance {
-  if (!isExpected(state, event)) return stay(state);
+export function reduceActionEvent(state: ActionState, event: ActionEvent, now: number): ActionTransition {
+  if (!isEventExpected(state, event)) return withoutEffects(state);
   switch (event.type) {
     case 'checked':
-      return checked(state, event);
+      return handleChecked(state, event);
     case 'confirmed':
-      return confirmed(state, event, now);
+      return handleConfirmed(state, event, now);
     case 'ended':
-      return ended(state, event.end, now);
+      return handleCommandEnded(state, event.end, now);
     case 'watched':
-      return watched(state, event, now);
+      return handleWatchResult(state, event, now);
     case 'told':
       return handleProgressText(state, event.words);
     case 'outdated':
     case 'retried':
-      return toCheck(state);
+      return checkCurrentStep(state);
     case 'skipped':
-      return skipped(state, now);
+      return handleSkipped(state, now);
     case 'closed':
-      return closed(state, now);
+      return handleClosed(state, now);
   }
 }
 
-function withOwn(state: ActionState, patch: Partial<ActionProgress>): ActionState {
+function withCurrentProgress(state: ActionState, patch: Partial<ActionStepProgress>): ActionState {
   const progress = state.progress.map((one, index) => (index === state.at ? { ...one, ...patch } : one));
   return { ...state, progress };
 }
 
 /** Starts checking the current step. The request ends if no step is left or the rest was cancelled. */
-function toCheck(state: ActionState): ActionAdvance {
+function checkCurrentStep(state: ActionState): ActionTransition {
   if (state.isOver || state.at >= state.plan.steps.length) {
-    return stay({ ...state, ticket: state.ticket + 1, isOver: true });
+    return withoutEffects({ ...state, ticket: state.ticket + 1, isOver: true });
   }
   const ticket = state.ticket + 1;
-  const next = withOwn({ ...state, ticket }, { ...untouched, state: 'checking', refusal: undefined });
+  const next = withCurrentProgress(
+    { ...state, ticket },
+    { ...initialStepProgress, state: 'checking', refusal: undefined },
+  );
   return { state: next, effects: [{ type: 'check', ticket, index: state.at }] };
 }
 
-const toNext = (state: ActionState): ActionAdvance => toCheck({ ...state, at: state.at + 1 });
+const moveToNextStep = (state: ActionState): ActionTransition => checkCurrentStep({ ...state, at: state.at + 1 });
 
-function checked(state: ActionState, { step }: ActionEventOfType<'checked'>): ActionAdvance {
+function handleChecked(state: ActionState, { step }: ActionEventOfType<'checked'>): ActionTransition {
   const planned = state.plan.steps[state.at];
   // Planning returned a different step than requested, so do not run it.
-  if (planned?.key !== step.key) return stay(failed(state, ['the action has changed since you confirmed it']));
+  if (planned?.key !== step.key)
+    return withoutEffects(markStepFailed(state, ['the action has changed since you confirmed it']));
   const steps = state.plan.steps.map((one, index) => (index === state.at ? step : one));
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = findStepBlockers(step);
-  if (blocked.length > 0) return stay(failed(next, blocked));
-  return stay(withOwn({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }));
+  if (blocked.length > 0) return withoutEffects(markStepFailed(next, blocked));
+  return withoutEffects(
+    withCurrentProgress({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }),
+  );
 }
 
 /** A step with neither a command nor an equivalent to show cannot be reviewed, so it must not run. */
@@ -114,58 +126,61 @@ function findStepBlockers({ blocked, command, instead, word }: ActionStep): read
   return word === '' ? ['nothing to type for confirmation'] : [];
 }
 
-function failed(state: ActionState, reasons: readonly string[], endedAt: number | null = null): ActionState {
+function markStepFailed(state: ActionState, reasons: readonly string[], endedAt: number | null = null): ActionState {
   const next = { ...state, ticket: state.ticket + 1 };
-  return withOwn(next, { state: 'failed', words: reasons.join('; '), endedAt });
+  return withCurrentProgress(next, { state: 'failed', words: reasons.join('; '), endedAt });
 }
 
-function confirmed(state: ActionState, { typed }: ActionEventOfType<'confirmed'>, now: number): ActionAdvance {
+function handleConfirmed(state: ActionState, { typed }: ActionEventOfType<'confirmed'>, now: number): ActionTransition {
   const step = state.plan.steps[state.at];
-  if (!step || step.word === '' || typed !== step.word) return stay(state);
+  if (!step || step.word === '' || typed !== step.word) return withoutEffects(state);
   const ticket = state.ticket + 1;
-  const next = withOwn({ ...state, ticket }, { state: 'working', words: null, startedAt: now });
+  const next = withCurrentProgress({ ...state, ticket }, { state: 'working', words: null, startedAt: now });
   return { state: next, effects: [{ type: 'start', ticket, step }] };
 }
 
-function ended(state: ActionState, end: CommandEnd, now: number): ActionAdvance {
+function handleCommandEnded(state: ActionState, end: ActionCommandOutcome, now: number): ActionTransition {
   const [step, { startedAt }] = [state.plan.steps[state.at], getCurrentProgress(state)];
-  if (!step) return stay(state);
-  if (end.kind === 'refused') return stay(withOwn(failed(state, [end.words], now), { refusal: end.refusal }));
+  if (!step) return withoutEffects(state);
+  if (end.kind === 'refused')
+    return withoutEffects(withCurrentProgress(markStepFailed(state, [end.words], now), { refusal: end.refusal }));
   const ticket = state.ticket + 1;
   const lost = end.kind === 'lost' ? end.words : null;
   const words = lost === null ? null : `the response was lost (${lost}); checking again`;
-  const next = withOwn({ ...state, ticket }, { state: 'watching', words });
+  const next = withCurrentProgress({ ...state, ticket }, { state: 'watching', words });
   return { state: next, effects: [{ type: 'watch', ticket, step, lost, startedAt: startedAt ?? now }] };
 }
 
-function watched(
+function handleWatchResult(
   state: ActionState,
-  { isGoalReached: isSo, words }: ActionEventOfType<'watched'>,
+  { isGoalReached, words }: ActionEventOfType<'watched'>,
   now: number,
-): ActionAdvance {
-  if (!isSo) return stay(failed(state, [words], now));
-  return toNext(withOwn(state, { state: 'done', words, endedAt: now }));
+): ActionTransition {
+  if (!isGoalReached) return withoutEffects(markStepFailed(state, [words], now));
+  return moveToNextStep(withCurrentProgress(state, { state: 'done', words, endedAt: now }));
 }
 
-function handleProgressText(state: ActionState, words: string): ActionAdvance {
-  return stay(getCurrentProgress(state).words === words ? state : withOwn(state, { words }));
+function handleProgressText(state: ActionState, words: string): ActionTransition {
+  return withoutEffects(getCurrentProgress(state).words === words ? state : withCurrentProgress(state, { words }));
 }
 
 /** A step that was tried keeps its result. */
-function skipped(state: ActionState, now: number): ActionAdvance {
+function handleSkipped(state: ActionState, now: number): ActionTransition {
   const { words, startedAt } = getCurrentProgress(state);
-  return toNext(withOwn(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }));
+  return moveToNextStep(
+    withCurrentProgress(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }),
+  );
 }
 
 /** Steps that have not started are dropped. A running step finishes, then the request ends. */
-function closed(state: ActionState, now: number): ActionAdvance {
-  if (state.isOver) return stay(state);
+function handleClosed(state: ActionState, now: number): ActionTransition {
+  if (state.isOver) return withoutEffects(state);
   const from = isActionInProgress(state) ? state.at + 1 : state.at;
-  const progress = state.progress.map((one, index): ActionProgress => {
-    const isLeft = index >= from && (one.state !== 'failed' || one.startedAt === null);
-    return isLeft ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
+  const progress = state.progress.map((one, index): ActionStepProgress => {
+    const isDropped = index >= from && (one.state !== 'failed' || one.startedAt === null);
+    return isDropped ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
   });
   // A new ticket discards pending responses. A running command keeps its ticket.
   const ticket = isActionInProgress(state) ? state.ticket : state.ticket + 1;
-  return stay({ ...state, progress, ticket, isOver: true });
+  return withoutEffects({ ...state, progress, ticket, isOver: true });
 }

@@ -1,15 +1,15 @@
-import { getNodeIdentity, type Machine } from '../machine.ts';
+import { getNodeIdentity, type TargetMachine } from '../machine.ts';
 import { nodeName } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { nodeAt } from './part.ts';
-import { planLeadership, planRemoveMember } from './plan-etcd-members.ts';
-import { planDefragment, planDisarm } from './plan-etcd-space.ts';
+import { findNodeByAddress } from './part.ts';
+import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts';
+import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';
 import { planCordon, planDeleteNode, planDrain, planUncordon } from './plan-node-object.ts';
 import { planRestoreEtcd, planWipeEtcd } from './plan-restore.ts';
-import { planService } from './plan-service.ts';
+import { planServiceAction } from './plan-service.ts';
 import type { ActionPlan, ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
-function distinct(targets: readonly ServiceTarget[]): readonly ServiceTarget[] {
+function uniqueServiceTargets(targets: readonly ServiceTarget[]): readonly ServiceTarget[] {
   return [...new Map(targets.map((target) => [`${target.service} ${target.address}`, target])).values()];
 }
 
@@ -44,13 +44,13 @@ function getActionTitle(request: ActionRequest): string {
 function planActionSteps(request: ActionRequest, input: PlanInput): readonly ActionStep[] {
   switch (request.kind) {
     case 'service':
-      return distinct(request.targets).map((target) => planService(input, target, request.verb));
+      return uniqueServiceTargets(request.targets).map((target) => planServiceAction(input, target, request.verb));
     case 'defragment':
       return planDefragment(input, request.addresses);
     case 'forfeit leadership':
-      return [planLeadership(input, request.address)];
+      return [planForfeitLeadership(input, request.address)];
     case 'disarm':
-      return [planDisarm(input, request.address)];
+      return [planDisarmAlarms(input, request.address)];
     case 'remove member':
       return [planRemoveMember(input, request.memberId)];
     case 'delete node':
@@ -68,8 +68,8 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
   }
 }
 
-function getTargetMachine({ command }: ActionStep, input: PlanInput): Machine | null {
-  const node = command && nodeAt(input, command.node);
+function getTargetMachine({ command }: ActionStep, input: PlanInput): TargetMachine | null {
+  const node = command && findNodeByAddress(input, command.node);
   return node && { name: nodeName(node), identity: getNodeIdentity(node) };
 }
 

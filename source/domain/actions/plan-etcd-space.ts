@@ -1,28 +1,28 @@
-import { bytesText } from '../bytes.ts';
+import { formatBytes } from '../bytes.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import { isOfNoMember } from '../etcd-members.ts';
-import { alarmPlace, unnamedCorruption } from '../etcd-words.ts';
-import { lastValue } from '../loaded.ts';
+import { isClusterWideAlarm } from '../etcd-members.ts';
+import { formatAlarmTarget, unnamedCorruptionRemedy } from '../etcd-words.ts';
+import { getLastValue } from '../loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../node.ts';
-import { findLeaderAddress, memberOn } from '../node-facts.ts';
+import { findLeaderAddress, findNodeMemberId } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
-  actionStep,
-  commandFor,
-  conditionsText,
-  forbidden,
+  buildNodeCommand,
+  checkNodeEtcdMember,
+  createActionStep,
+  createUnknownNodeStep,
+  describeMemberConditions,
+  findNodeByAddress,
+  findPermissionBlockers,
+  getKnownEtcdMembers,
   getStepConfirmationWord,
-  knownEtcd,
-  nodeAt,
-  ownMember,
-  unknownNode,
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
 /* Plans the actions that free space in etcd: defragmenting, and disarming the alarm afterwards. */
 
 /** If more than this share of the database is in use, defragmenting frees little. */
-const wellUsed = 0.9;
+const mostlyUsedRatio = 0.9;
 
 /** Returns the size of the database and of its used part in bytes, or null if they are unknown. */
 function getDatabaseUsage(status: EtcdStatus | null): { readonly db: number; readonly inUse: number } | null {
@@ -30,72 +30,74 @@ function getDatabaseUsage(status: EtcdStatus | null): { readonly db: number; rea
   return db === null || inUse === null || db <= 0 ? null : { db, inUse: Math.min(db, inUse) };
 }
 
-function isWellUsed({ db, inUse }: { readonly db: number; readonly inUse: number }): boolean {
-  return inUse >= wellUsed * db;
+function isDatabaseMostlyUsed({ db, inUse }: { readonly db: number; readonly inUse: number }): boolean {
+  return inUse >= mostlyUsedRatio * db;
 }
 
 function describeSpaceToFree(status: EtcdStatus | null): string {
-  const use = getDatabaseUsage(status);
-  if (use === null) return 'The size of its database is unknown, and so is the space this would free.';
-  const { db, inUse } = use;
+  const usage = getDatabaseUsage(status);
+  if (usage === null) return 'The size of its database is unknown, and so is the space this would free.';
+  const { db, inUse } = usage;
   const share = Math.round((inUse / db) * 100);
-  return `Its database is ${bytesText(db)}, with ${bytesText(inUse)} (${share}%) in use; this would free about ${bytesText(db - inUse)}.`;
+  return `Its database is ${formatBytes(db)}, with ${formatBytes(inUse)} (${share}%) in use; this would free about ${formatBytes(db - inUse)}.`;
 }
 
-function warningsFor(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {
-  const known = knownEtcd(input);
-  const voters = 'reason' in known ? 0 : known.voters.length;
-  const use = getDatabaseUsage(status);
+function listDefragmentWarnings(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {
+  const membership = getKnownEtcdMembers(input);
+  const voters = 'reason' in membership ? 0 : membership.voters.length;
+  const usage = getDatabaseUsage(status);
   const isLeader = findLeaderAddress(input.nodes, input.etcd) === node.address;
   return [
     ...(voters === 1 ? ['it is the only member, so etcd and Kubernetes stop until it is done'] : []),
     ...(voters === 2 ? ['etcd has two members, so it stops until this is done'] : []),
     ...(isLeader && voters > 1 ? ['it is the etcd leader; another member may be elected'] : []),
-    ...(use !== null && isWellUsed(use) ? ['almost all of it is in use, so this frees little space'] : []),
+    ...(usage !== null && isDatabaseMostlyUsed(usage)
+      ? ['almost all of it is in use, so this frees little space']
+      : []),
   ];
 }
 
 /** All other voters must be healthy while this one is unavailable. A learner fails with "rpc not supported for learner". */
 function findDefragmentBlockers(input: PlanInput, memberId: string | null, name: string): readonly string[] {
-  const known = knownEtcd(input);
-  if ('reason' in known) return [];
-  const own = known.members.filter(({ id, healthy }) => id === memberId && !healthy);
-  const isLearner = known.members.some(({ id, learner }) => id === memberId && learner);
+  const membership = getKnownEtcdMembers(input);
+  if ('reason' in membership) return [];
+  const own = membership.members.filter(({ id, healthy }) => id === memberId && !healthy);
+  const isLearner = membership.members.some(({ id, learner }) => id === memberId && learner);
   if (isLearner) return [`${name} is a learner, which etcd refuses to defragment; wait until it votes`];
-  const others = known.voters.filter(({ id, healthy }) => id !== memberId && !healthy);
+  const others = membership.voters.filter(({ id, healthy }) => id !== memberId && !healthy);
   return [
-    ...(own.length > 0 ? [`the etcd member of ${conditionsText(own)}; check its log first`] : []),
+    ...(own.length > 0 ? [`the etcd member of ${describeMemberConditions(own)}; check its log first`] : []),
     ...(others.length > 0
       ? [
-          `while ${name} is unavailable, every other voting member must be healthy: ${conditionsText(others)}; get them healthy first`,
+          `while ${name} is unavailable, every other voting member must be healthy: ${describeMemberConditions(others)}; get them healthy first`,
         ]
       : []),
   ];
 }
 
-function planOne(input: PlanInput, address: string): ActionStep {
+function planMemberDefragment(input: PlanInput, address: string): ActionStep {
   const key = `defragment ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'etcd on', address);
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
   const name = nodeName(node);
-  const { own, blocked } = ownMember(input, node);
+  const { own, blocked } = checkNodeEtcdMember(input, node);
   const status = own?.status ?? null;
-  return actionStep({
+  return createActionStep({
     key,
     address,
     name: `etcd on ${name}`,
-    command: commandFor(input, node, ['etcd', 'defrag']),
+    command: buildNodeCommand(input, node, ['etcd', 'defrag']),
     does: [
       `etcd on ${name} rewrites its database without unused space.`,
       describeSpaceToFree(status),
       'The member is unavailable for seconds, or for minutes if its database is large.',
     ],
     blocked: [
-      ...forbidden(input, 'etcd defragment'),
+      ...findPermissionBlockers(input, 'etcd defragment'),
       ...blocked,
       ...findDefragmentBlockers(input, own?.member.id ?? null, name),
     ],
-    warnings: warningsFor(input, node, status),
+    warnings: listDefragmentWarnings(input, node, status),
     word: getStepConfirmationWord(input, node),
   });
 }
@@ -105,26 +107,26 @@ export function planDefragment(input: PlanInput, addresses: readonly string[]): 
   const leader = findLeaderAddress(input.nodes, input.etcd);
   const each = [...new Set(addresses)];
   const ordered = [...each.filter((one) => one !== leader), ...each.filter((one) => one === leader)];
-  return ordered.map((address) => planOne(input, address));
+  return ordered.map((address) => planMemberDefragment(input, address));
 }
 
-const nameOfMember = ({ members }: EtcdSummary, id: string): string =>
+const getMemberName = ({ members }: EtcdSummary, id: string): string =>
   members?.find((member) => member.id === id)?.name ?? id;
 
 /** Explains a NOSPACE alarm using the database size, if that is known. */
 function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
-  const name = nameOfMember(input.etcd, memberId);
-  const node = input.nodes.find((one) => memberOn(one, input.etcd) === memberId);
-  const use = node ? getDatabaseUsage(lastValue(node.facts.etcdStatus)) : null;
+  const name = getMemberName(input.etcd, memberId);
+  const node = input.nodes.find((one) => findNodeMemberId(one, input.etcd) === memberId);
+  const usage = node ? getDatabaseUsage(getLastValue(node.facts.etcdStatus)) : null;
   if (input.etcd.members?.some(({ id, learner }) => id === memberId && learner)) {
     return `${name} is a learner and cannot be defragmented; if the alarm comes back, reset its node so that it joins again`;
   }
   const first = 'defragment first';
-  if (use === null) {
+  if (usage === null) {
     return `${name} ran out of space; its current size is unknown; ${first}, or the alarm comes back`;
   }
-  const size = `${bytesText(use.db)}, with ${bytesText(use.inUse)} in use`;
-  return isWellUsed(use)
+  const size = `${formatBytes(usage.db)}, with ${formatBytes(usage.inUse)} in use`;
+  return isDatabaseMostlyUsed(usage)
     ? `the database of ${name} is ${size}; defragmenting frees little, and the alarm comes back unless you delete data or raise the quota (quota-backend-bytes in .cluster.etcd.extraArgs)`
     : `the database of ${name} is ${size}; ${first}, or the alarm comes back`;
 }
@@ -138,32 +140,36 @@ function findDisarmBlockers(etcd: EtcdSummary): readonly string[] {
     .filter(({ memberId }) => etcd.members?.some(({ id }) => id === memberId))
     .map(
       ({ memberId }) =>
-        `the data of ${nameOfMember(etcd, memberId)} differs from the other members (CORRUPT); replace that member first`,
+        `the data of ${getMemberName(etcd, memberId)} differs from the other members (CORRUPT); replace that member first`,
     );
 }
 
 /** Plans disarming all etcd alarms through one node. */
-export function planDisarm(input: PlanInput, address: string): ActionStep {
+export function planDisarmAlarms(input: PlanInput, address: string): ActionStep {
   const key = `disarm ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'etcd alarms, through', address);
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'etcd alarms, through', address);
   const { etcd } = input;
   const alarms = etcd.alarms ?? [];
-  const alarmTexts = alarms.map((one) => `${one.alarm} ${alarmPlace(one, nameOfMember(etcd, one.memberId))}`);
-  return actionStep({
+  const alarmTexts = alarms.map((one) => `${one.alarm} ${formatAlarmTarget(one, getMemberName(etcd, one.memberId))}`);
+  return createActionStep({
     key,
     address,
     name: `etcd alarms, through ${nodeName(node)}`,
-    command: commandFor(input, node, ['etcd', 'alarm', 'disarm']),
+    command: buildNodeCommand(input, node, ['etcd', 'alarm', 'disarm']),
     does: [
       `Clears all etcd alarms${alarmTexts.length === 0 ? '' : `: ${alarmTexts.join(', ')}`}.`,
       'After that, etcd accepts writes again. This does not fix what caused the alarm.',
     ],
-    blocked: [...forbidden(input, 'etcd disarm'), ...ownMember(input, node).blocked, ...findDisarmBlockers(etcd)],
+    blocked: [
+      ...findPermissionBlockers(input, 'etcd disarm'),
+      ...checkNodeEtcdMember(input, node).blocked,
+      ...findDisarmBlockers(etcd),
+    ],
     warnings: alarms.flatMap((one) => {
       if (one.alarm === 'NOSPACE') return [noSpaceWarning(input, one)];
       // This alarm remains after the damaged member has been replaced, so it only warns.
-      return one.alarm === 'CORRUPT' && isOfNoMember(one) ? [unnamedCorruption] : [];
+      return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
     }),
     word: getStepConfirmationWord(input, node),
   });

@@ -1,17 +1,17 @@
 import { toCanonicalHost } from '../address.ts';
 import { kubectlLine } from '../command-line.ts';
-import { lastValue } from '../loaded.ts';
-import { getHostname, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { heldEvictions, slowPodFindings } from '../preflight/evictions.ts';
-import { kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
+import { getLastValue } from '../loaded.ts';
+import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../node.ts';
+import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
+import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { lostReplicas } from '../preflight/replicas.ts';
-import { checkStorageSystems, uncheckedFindings } from '../preflight/storage.ts';
+import { describeLostReplicas } from '../preflight/replicas.ts';
+import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
-import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
-import { counted } from '../words.ts';
-import { stillChecking, stillReady } from './dead-machine.ts';
-import { actionStep, forbidden, nodeAt, unknownNode } from './part.ts';
+import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
+import { pluralize } from '../words.ts';
+import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
+import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './part.ts';
 import type { ActionStep } from './types.ts';
 
 /* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */
@@ -24,26 +24,28 @@ export function findCordonBlockers(name: string, nodes: KubernetesReport['nodes'
 }
 
 /** Returns true if it is certain that no other node can take new pods while this one is cordoned. */
-function isLastOpen({ nodes }: PlanInput, address: string): boolean {
+function isLastSchedulableNode({ nodes }: PlanInput, address: string): boolean {
   const others = nodes.filter((node) => node.address !== address).map(({ facts }) => facts.kubernetes);
   const isRead = others.every(({ status }) => status !== 'loading' && status !== 'failed');
-  return isRead && !others.some((fact) => lastValue(fact)?.ready && !lastValue(fact)?.cordoned);
+  return isRead && !others.some((fact) => getLastValue(fact)?.ready && !getLastValue(fact)?.cordoned);
 }
 
 /** Plans the equivalent of `kubectl cordon`. */
 export function planCordon(input: PlanInput, address: string): ActionStep {
   const key = `cordon ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'cordon of', address);
-  const name = kubernetesName(input, { address, name: nodeName(node) });
-  return actionStep({
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'cordon of', address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
+  return createActionStep({
     key,
     about: address,
     name,
     instead: kubectlLine('cordon', name),
     does: [`Kubernetes starts no new pods on ${name}.`, `The pods on ${name} keep running.`],
-    blocked: forbidden(input, 'cordon'),
-    warnings: isLastOpen(input, address) ? ['no other node is Ready and uncordoned, so new pods have to wait'] : [],
+    blocked: findPermissionBlockers(input, 'cordon'),
+    warnings: isLastSchedulableNode(input, address)
+      ? ['no other node is Ready and uncordoned, so new pods have to wait']
+      : [],
     word: name,
   });
 }
@@ -59,31 +61,31 @@ export function findUncordonBlockers(name: string, nodes: KubernetesReport['node
  * Plans the equivalent of `kubectl uncordon`.
  * @param includesManualCordons - if false, only a cordon left by a talos-tui run is removed
  */
-export function planUncordon(input: PlanInput, address: string, isAnyones: boolean): ActionStep {
+export function planUncordon(input: PlanInput, address: string, includesManualCordons: boolean): ActionStep {
   const key = `uncordon ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'cordon of', address);
-  const name = kubernetesName(input, { address, name: nodeName(node) });
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'cordon of', address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
   const isOwn = input.survey.ownCordons.includes(address);
-  return actionStep({
+  return createActionStep({
     key,
     about: address,
     name,
     instead: kubectlLine('uncordon', name),
     does: [
       `Kubernetes can schedule pods on ${name} again.`,
-      ...(isOwn || !isAnyones ? ['An interrupted talos-tui run left the node cordoned.'] : []),
+      ...(isOwn || !includesManualCordons ? ['An interrupted talos-tui run left the node cordoned.'] : []),
     ],
     blocked: [
-      ...forbidden(input, 'uncordon'),
-      ...(isOwn || isAnyones ? [] : [`${name} was not cordoned by a talos-tui run`]),
+      ...findPermissionBlockers(input, 'uncordon'),
+      ...(isOwn || includesManualCordons ? [] : [`${name} was not cordoned by a talos-tui run`]),
     ],
     word: name,
   });
 }
 
 /** Lists the node's pods that have no controller, which kubectl evicts only with `--force`. */
-const unmanagedOn = ({ unmanaged = [] }: KubernetesReport, name: string): readonly string[] =>
+const listUnmanagedPods = ({ unmanaged = [] }: KubernetesReport, name: string): readonly string[] =>
   unmanaged.flatMap(({ node, pod }) => (node === name ? [pod] : []));
 
 function describeDrainEffects(name: string, report: KubernetesReport | null): readonly string[] {
@@ -94,7 +96,7 @@ function describeDrainEffects(name: string, report: KubernetesReport | null): re
       : pods === 0
         ? [`${name} has no pods to evict.`]
         : [
-            `${counted(pods, 'pod')} on ${name} ${pods === 1 ? 'is' : 'are'} evicted, and emptyDir volumes are deleted.`,
+            `${pluralize(pods, 'pod')} on ${name} ${pods === 1 ? 'is' : 'are'} evicted, and emptyDir volumes are deleted.`,
           ];
   return [
     `Kubernetes starts no new pods on ${name}.`,
@@ -110,25 +112,27 @@ function listDrainWarnings(
   address: string,
   timeout: number,
 ): readonly string[] {
-  const isAway = report.nodes.some((node) => node.name === name && !node.ready);
+  const isNotReady = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
   // Storage findings only warn, as a drain is reversible and may be the fix: some policies move replicas away.
-  const ofData = [
+  const dataFindings = [
     ...checkStorageSystems(report, [node], false),
-    ...uncheckedFindings(report, false),
-    ...virtualMachineFindings(report, node, false),
-    ...unreadMachineFindings(report),
-    ...slowPodFindings(report, [node], timeout),
+    ...warnUncheckedStorage(report, false),
+    ...checkVirtualMachines(report, node, false),
+    ...warnUnreadVirtualMachines(report),
+    ...checkSlowPods(report, [node], timeout),
   ];
   return [
-    ...ofData.map(({ reason, remedy }) => (remedy === null ? reason : `${reason}; ${remedy}`)),
-    ...heldEvictions(report, name).map(
+    ...dataFindings.map(({ reason, remedy }) => (remedy === null ? reason : `${reason}; ${remedy}`)),
+    ...listRefusedEvictions(report, name).map(
       (eviction) =>
         `disruption budget ${eviction.budget} blocks the eviction of ${eviction.pod} now, so the drain would time out: ${eviction.remedy}`,
     ),
-    ...unmanagedOn(report, name).map((pod) => `${pod} has no controller, so it is deleted and does not come back`),
-    ...stuckFindings(report, { name, address, kubernetes: name }).map(({ reason }) => reason),
-    ...(isAway
+    ...listUnmanagedPods(report, name).map(
+      (pod) => `${pod} has no controller, so it is deleted and does not come back`,
+    ),
+    ...checkUnmovablePods(report, { name, address, kubernetes: name }).map(({ reason }) => reason),
+    ...(isNotReady
       ? [`${name} is not Ready: if its kubelet is down, its pods stay until it is back, and the drain times out`]
       : []),
   ];
@@ -137,36 +141,36 @@ function listDrainWarnings(
 /** Plans the equivalent of `kubectl drain`, which cordons a node and evicts its pods. */
 export function planDrain(input: PlanInput, address: string): ActionStep {
   const key = `drain ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'drain of', address);
-  const name = kubernetesName(input, { address, name: nodeName(node) });
-  const report = lastValue(input.survey.cluster.kubernetes);
-  const force = report && unmanagedOn(report, name).length > 0 ? ['--force'] : [];
-  return actionStep({
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'drain of', address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
+  const report = getLastValue(input.survey.cluster.kubernetes);
+  const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
+  return createActionStep({
     key,
     about: address,
     name,
     instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
     does: describeDrainEffects(name, report),
-    blocked: forbidden(input, 'drain'),
+    blocked: findPermissionBlockers(input, 'drain'),
     warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout) : [],
     word: name,
   });
 }
 
 function findMachineForNodeObject({ nodes }: PlanInput, name: string): NodeRecord | null {
-  const called = nodes.filter(
-    (node) => (lastValue(node.facts.kubernetes)?.name ?? getHostname(node) ?? node.address) === name,
+  const matching = nodes.filter(
+    (node) => (getLastValue(node.facts.kubernetes)?.name ?? getHostname(node) ?? node.address) === name,
   );
   // If two machines share a name, the live one owns the Node object.
-  return called.find(({ contact }) => contact.state === 'answering') ?? called[0] ?? null;
+  return matching.find(({ contact }) => contact.state === 'answering') ?? matching[0] ?? null;
 }
 
 /** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */
 export function findNodeDeletionBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const nodeObject = nodes.find((node) => node.name === name);
   if (!nodeObject) return [`Kubernetes has no Node ${name}`];
-  return nodeObject.ready ? [stillReady(name)] : [];
+  return nodeObject.ready ? [stillReadyMessage(name)] : [];
 }
 
 function findLiveMachineBlockers(name: string, machine: NodeRecord | null): readonly string[] {
@@ -175,11 +179,11 @@ function findLiveMachineBlockers(name: string, machine: NodeRecord | null): read
   if (contact.state === 'answering') {
     return [`${name} still responds; reset it or shut it down first`];
   }
-  return contact.failures < triesUntilUnhealthy ? [stillChecking(name)] : [];
+  return contact.failures < failureThreshold ? [stillCheckingMessage(name)] : [];
 }
 
 /** Discovery usually drops a machine when it is reset, and an unreachable machine after half an hour. */
-function isListed(machine: NodeRecord | null, { memberAddresses }: PlanInput): boolean {
+function isListedInDiscovery(machine: NodeRecord | null, { memberAddresses }: PlanInput): boolean {
   const own = machine ? [toCanonicalHost(machine.address), ...machine.announced.addresses] : [];
   return memberAddresses.flat().some((address) => own.includes(toCanonicalHost(address)));
 }
@@ -188,7 +192,7 @@ function isListed(machine: NodeRecord | null, { memberAddresses }: PlanInput): b
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
   const machine = findMachineForNodeObject(input, name);
   const member = (input.etcd.members ?? []).find((one) => one.name === name);
-  return actionStep({
+  return createActionStep({
     key: `delete node ${name}`,
     about: machine?.address ?? null,
     name: `Node ${name}`,
@@ -198,15 +202,15 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
       'Its pods are deleted; their controllers (e.g. Deployments) start new ones elsewhere.',
       'The machine is not touched. If it comes back, it registers again.',
     ],
-    blocked: [...forbidden(input, 'delete node'), ...findLiveMachineBlockers(name, machine)],
+    blocked: [...findPermissionBlockers(input, 'delete node'), ...findLiveMachineBlockers(name, machine)],
     warnings: [
-      ...(isListed(machine, input)
+      ...(isListedInDiscovery(machine, input)
         ? [
             `discovery still lists ${name} (talosctl get members); if it is only down, it will register again when it is back`,
           ]
         : []),
       ...(member ? [`etcd still has a member ${member.name}; remove it, too`] : []),
-      ...lostReplicas(input.survey.cluster.kubernetes, name),
+      ...describeLostReplicas(input.survey.cluster.kubernetes, name),
     ],
     word: name,
   });

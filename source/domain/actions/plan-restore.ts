@@ -2,14 +2,21 @@ import { restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
-  hasOnePlane,
+  hasSingleControlPlane,
   isEtcdAlive,
   isEtcdEmpty,
-  isWellWithoutStatus,
+  isHealthyWithoutStatus,
 } from '../etcd-members.ts';
-import { isContainer, nodeName, nodeNames } from '../node.ts';
+import { isContainerNode, joinNodeNames, nodeName } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
+import {
+  buildNodeCommand,
+  createActionStep,
+  createUnknownNodeStep,
+  findNodeByAddress,
+  findPermissionBlockers,
+  findReachabilityBlockers,
+} from './part.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 
 /* Plans the steps that restore etcd after it has permanently lost its quorum. */
@@ -22,31 +29,33 @@ const findLiveEtcdBlockers = ({ nodes, etcd }: PlanInput): readonly string[] =>
 /** Plans wiping one control plane's etcd data, with which it would refuse the restore or form a second cluster. */
 export function planWipeEtcd(
   input: PlanInput,
-  { address, isApart, isCorrupt }: ActionRequestOfKind<'wipe etcd'>,
+  { address, isApart: hasEtcdPartition, isCorrupt }: ActionRequestOfKind<'wipe etcd'>,
 ): ActionStep {
   const key = `wipe etcd ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'etcd on', address);
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
   const name = nodeName(node);
-  const isEmpty = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
-  const well = isWellWithoutStatus(node) ? [`etcd on ${name} is healthy, although its status cannot be read`] : [];
-  const inContainer = isContainer(node)
+  const emptyBlockers = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
+  const healthyBlockers = isHealthyWithoutStatus(node)
+    ? [`etcd on ${name} is healthy, although its status cannot be read`]
+    : [];
+  const containerBlockers = isContainerNode(node)
     ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
     : [];
-  return actionStep({
+  return createActionStep({
     key,
     address,
     name: `etcd on ${name}`,
-    command: commandFor(input, node, [...wipeEtcdCommand(isApart), '--wait=false']),
+    command: buildNodeCommand(input, node, [...wipeEtcdCommand(hasEtcdPartition), '--wait=false']),
     does: [
-      `${name} wipes its ${isApart ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
+      `${name} wipes its ${hasEtcdPartition ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
     ],
     blocked: [
-      ...forbidden(input, 'reset'),
-      ...notReachable(input, node),
-      ...inContainer,
-      ...isEmpty,
-      ...well,
+      ...findPermissionBlockers(input, 'reset'),
+      ...findReachabilityBlockers(input, node),
+      ...containerBlockers,
+      ...emptyBlockers,
+      ...healthyBlockers,
       ...(isCorrupt && getCorruptionScope(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
     ],
     word: name,
@@ -59,32 +68,32 @@ export function planRestoreEtcd(
   { address, ...snapshot }: ActionRequestOfKind<'restore etcd'>,
 ): ActionStep {
   const key = `restore etcd ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, 'etcd on', address);
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
   const name = nodeName(node);
   const { responding, silent } = groupControlPlanes(input.nodes);
   const others = responding.filter((one) => !isEtcdEmpty(one));
-  return actionStep({
+  return createActionStep({
     key,
     address,
     name: `etcd on ${name}`,
-    command: commandFor(input, node, restoreEtcdCommand(snapshot)),
+    command: buildNodeCommand(input, node, restoreEtcdCommand(snapshot)),
     does: [
-      `etcd starts on ${name} with the data of this snapshot.${hasOnePlane(input.nodes) ? '' : ' The other control planes join it.'}`,
+      `etcd starts on ${name} with the data of this snapshot.${hasSingleControlPlane(input.nodes) ? '' : ' The other control planes join it.'}`,
       'All Kubernetes changes since the snapshot are lost.',
     ],
     blocked: [
-      ...forbidden(input, 'bootstrap'),
-      ...notReachable(input, node),
+      ...findPermissionBlockers(input, 'bootstrap'),
+      ...findReachabilityBlockers(input, node),
       ...findLiveEtcdBlockers(input),
-      ...(others.length === 0 ? [] : [`etcd still has data on ${nodeNames(others)}; wipe it first`]),
+      ...(others.length === 0 ? [] : [`etcd still has data on ${joinNodeNames(others)}; wipe it first`]),
     ],
     warnings: [
       ...(snapshot.isCopy ? ['the file was copied from a disk, and has no checksum: it may be damaged'] : []),
       ...(silent.length === 0
         ? []
         : [
-            `not responding: ${nodeNames(silent)}. If etcd still runs there, this creates a second cluster: switch them off`,
+            `not responding: ${joinNodeNames(silent)}. If etcd still runs there, this creates a second cluster: switch them off`,
           ]),
     ],
     word: name,

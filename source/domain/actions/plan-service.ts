@@ -1,24 +1,24 @@
 import { hasServiceFailed } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName, roleOfNode, type Service } from '../node.ts';
+import { getLastValue } from '../loaded.ts';
+import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
 import {
-  actionStep,
-  commandFor,
-  forbidden,
+  buildNodeCommand,
+  createActionStep,
+  createUnknownNodeStep,
+  findNodeByAddress,
+  findPermissionBlockers,
+  findReachabilityBlockers,
   getStepConfirmationWord,
-  nodeAt,
-  notReachable,
-  unknownNode,
 } from './part.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
 /** Both start and restart bring up a service that is in one of these states. */
-const ended = ['Finished', 'Failed', 'Skipped'];
+const stoppedServiceStates = ['Finished', 'Failed', 'Skipped'];
 
-const isRunning = ({ state }: Service): boolean => !ended.includes(state);
+const isServiceActive = ({ state }: TalosService): boolean => !stoppedServiceStates.includes(state);
 
 /** Returns the reasons that the verb cannot be applied to the service in its current state. */
 function findServiceBlockers(
@@ -29,12 +29,13 @@ function findServiceBlockers(
 ): readonly string[] {
   const refusal = explainUnsupportedVerb(service, verb);
   if (refusal !== null) return [refusal];
-  const services = lastValue(node.facts.services);
+  const services = getLastValue(node.facts.services);
   if (services === null) return [`the services of ${name} are not loaded yet; try again in a moment`];
   const current = services.find(({ id }) => id === service);
   if (!current) return [`${name} has no service ${service}`];
-  if (verb === 'start' && isRunning(current)) return [`${service} is already running on ${name}; restart it instead`];
-  if (verb === 'stop' && !isRunning(current)) return [`${service} is not running on ${name}`];
+  if (verb === 'start' && isServiceActive(current))
+    return [`${service} is already running on ${name}; restart it instead`];
+  if (verb === 'stop' && !isServiceActive(current)) return [`${service} is not running on ${name}`];
   return [];
 }
 
@@ -52,7 +53,7 @@ function describeServiceEffects(name: string, service: string, verb: ServiceVerb
     ];
   }
   const pods =
-    roleOfNode(node) === 'worker'
+    getNodeRole(node) === 'worker'
       ? `The pods on ${name} keep running.`
       : `The pods on ${name} keep running, and so do the API server and etcd.`;
   if (verb === 'start') {
@@ -65,10 +66,10 @@ function describeServiceEffects(name: string, service: string, verb: ServiceVerb
   ];
 }
 
-function warningsAbout(name: string, service: string, node: NodeRecord): readonly string[] {
-  const current = (lastValue(node.facts.services) ?? []).find(({ id }) => id === service);
+function listServiceWarnings(name: string, service: string, node: NodeRecord): readonly string[] {
+  const current = (getLastValue(node.facts.services) ?? []).find(({ id }) => id === service);
   const isFailing = current !== undefined && (hasServiceFailed(current) || current.health === 'Fail');
-  const stage = lastValue(node.facts.machineStatus)?.stage;
+  const stage = getLastValue(node.facts.machineStatus)?.stage;
   return [
     ...(isFailing ? [`${service} has a problem on ${name}: ${current.message}`] : []),
     ...(stage === 'booting' ? [`${name} is booting, so the service may still be starting`] : []),
@@ -76,24 +77,24 @@ function warningsAbout(name: string, service: string, node: NodeRecord): readonl
 }
 
 /** Plans starting, stopping or restarting one service on one node. */
-export function planService(input: PlanInput, target: ServiceTarget, verb: ServiceVerb): ActionStep {
+export function planServiceAction(input: PlanInput, target: ServiceTarget, verb: ServiceVerb): ActionStep {
   const { address, service } = target;
   const key = `${verb} ${service} ${address}`;
-  const node = nodeAt(input, address);
-  if (node === null) return unknownNode(key, `${service} on`, address);
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, `${service} on`, address);
   const name = nodeName(node);
-  return actionStep({
+  return createActionStep({
     key,
     address,
     name: `${service} on ${name}`,
-    command: commandFor(input, node, ['service', service, verb]),
+    command: buildNodeCommand(input, node, ['service', service, verb]),
     does: describeServiceEffects(name, service, verb, node),
     blocked: [
-      ...forbidden(input, 'service'),
-      ...notReachable(input, node),
+      ...findPermissionBlockers(input, 'service'),
+      ...findReachabilityBlockers(input, node),
       ...findServiceBlockers(name, target, verb, node),
     ],
-    warnings: warningsAbout(name, service, node),
+    warnings: listServiceWarnings(name, service, node),
     word: getStepConfirmationWord(input, node),
   });
 }

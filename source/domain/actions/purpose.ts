@@ -1,7 +1,7 @@
 import type { ActionPlan, ActionStep } from './types.ts';
 
 /** Describes what confirming the step will do, e.g. "restart kubelet on intel". */
-export function stepPurpose({ request, title }: ActionPlan, { name }: ActionStep): string {
+export function describeStepPurpose({ request, title }: ActionPlan, { name }: ActionStep): string {
   switch (request.kind) {
     case 'service':
       return `${request.verb} ${name}`;

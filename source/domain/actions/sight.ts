@@ -1,5 +1,5 @@
-import type { MemberCondition } from '../etcd.ts';
-import type { EtcdAlarm, EtcdStatus, Service } from '../node.ts';
+import type { EtcdMemberCondition } from '../etcd.ts';
+import type { EtcdAlarm, EtcdStatus, TalosService } from '../node.ts';
 
 /** The observed state of a step's target at one moment. Anything that was not reported is null. */
 export interface StepObservation {
@@ -7,10 +7,10 @@ export interface StepObservation {
   readonly at: number;
   /** This is true if the node that receives the command responds. */
   readonly answers: boolean;
-  readonly service: Service | null;
+  readonly service: TalosService | null;
   /** The status of the etcd member on that node. */
   readonly status: EtcdStatus | null;
-  readonly members: readonly MemberCondition[] | null;
+  readonly members: readonly EtcdMemberCondition[] | null;
   readonly leaderId: string | null;
   readonly alarms: readonly EtcdAlarm[] | null;
   /** The IDs of all members in etcd's member list. */
@@ -36,8 +36,8 @@ export function createEmptyObservation(at: number): StepObservation {
   };
 }
 
-/** Says whether a step has reached its goal. `so` means yes, and `never` means that waiting will not help. */
-export interface Judgement {
+/** Says whether a step has reached its goal. `goalReached` means yes, and `goalFailed` means that waiting will not help. */
+export interface StepEvaluation {
   readonly is: 'so' | 'not yet' | 'never';
   /** Describes the result, or what the step is still waiting for. */
   readonly words: string;
@@ -58,6 +58,6 @@ export interface StepEvaluationContext {
   readonly logHint?: string | undefined;
 }
 
-export const so = (text: string): Judgement => ({ is: 'so', words: text });
-export const notYet = (text: string): Judgement => ({ is: 'not yet', words: text });
-export const never = (text: string): Judgement => ({ is: 'never', words: text });
+export const goalReached = (text: string): StepEvaluation => ({ is: 'so', words: text });
+export const goalPending = (text: string): StepEvaluation => ({ is: 'not yet', words: text });
+export const goalFailed = (text: string): StepEvaluation => ({ is: 'never', words: text });

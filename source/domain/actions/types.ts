@@ -1,5 +1,5 @@
 import type { FailureKind } from '../failure.ts';
-import type { Machine } from '../machine.ts';
+import type { TargetMachine } from '../machine.ts';
 import type { PlannedCommand } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
 
@@ -57,7 +57,7 @@ export interface ActionStep {
   /** This is null if the step uses the Kubernetes API or no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
   /** The machine that the command is meant for, or null if there is no command. */
-  readonly machine: Machine | null;
+  readonly machine: TargetMachine | null;
   /** The equivalent command if talosctl is not used, e.g. "kubectl delete node intel", or else null. */
   readonly instead: string | null;
   /** Each entry is one sentence about what happens or what stays available. */
@@ -77,7 +77,7 @@ export interface ActionPlan {
   readonly steps: readonly ActionStep[];
 }
 
-export interface ActionProgress {
+export interface ActionStepProgress {
   readonly state: 'waiting' | 'checking' | 'confirming' | 'working' | 'watching' | 'done' | 'failed' | 'skipped';
   /** Describes what the step is waiting for, or its result. It is null if there is nothing to report. */
   readonly words: string | null;
@@ -94,7 +94,7 @@ export interface ActionState {
   /** The index of the current step. It equals the number of steps once all are done. */
   readonly at: number;
   /** There is one entry per step, in the same order. */
-  readonly progress: readonly ActionProgress[];
+  readonly progress: readonly ActionStepProgress[];
   /** The ticket increases with each question or effect, and an answer with an older ticket is ignored. */
   readonly ticket: number;
   /** This is true if nothing is left to do or the remaining steps were cancelled. */
@@ -102,7 +102,7 @@ export interface ActionState {
 }
 
 /** The command was accepted (`taken`) or refused, or its outcome is unknown (`lost`). */
-export type CommandEnd =
+export type ActionCommandOutcome =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly words: string; readonly refusal?: FailureKind }
   /** The response was lost, so the command may have run. Its result must be checked, never guessed. */
@@ -116,7 +116,7 @@ export type ActionEvent =
   | { readonly type: 'confirmed'; readonly ticket: number; readonly typed: string }
   /** The checks that were made before the question are now outdated. */
   | { readonly type: 'outdated'; readonly ticket: number }
-  | { readonly type: 'ended'; readonly ticket: number; readonly end: CommandEnd }
+  | { readonly type: 'ended'; readonly ticket: number; readonly end: ActionCommandOutcome }
   /** Watching has ended, because the goal was reached or the time ran out. */
   | { readonly type: 'watched'; readonly ticket: number; readonly isGoalReached: boolean; readonly words: string }
   /** This event reports what the step is waiting for. */
@@ -139,7 +139,7 @@ export type ActionEffect =
       readonly startedAt: number;
     };
 
-export interface ActionAdvance {
+export interface ActionTransition {
   readonly state: ActionState;
   readonly effects: readonly ActionEffect[];
 }

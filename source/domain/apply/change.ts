@@ -1,33 +1,33 @@
-import type { Difference } from '../drift/difference.ts';
+import type { ConfigDifference } from '../drift/difference.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 
 /**
  * `trial` applies immediately and reverts unless it is confirmed. `staged` applies with a reboot. `written` applies
  * immediately without a trial, because only an installation or upgrade uses the changed settings.
  */
-export type Method = 'trial' | 'staged' | 'written';
+export type ApplyMethod = 'trial' | 'staged' | 'written';
 
 /** The paths of settings that exist only on the node and are retained, e.g. "machine.nodeLabels.gpu". */
-type Stays = readonly string[];
+type RetainedPaths = readonly string[];
 
 /** The changes that a new configuration makes on one node. They contain no secrets and are safe to show. */
-export interface NodeChange {
+export interface NodeConfigChange {
   /** In each difference, `folder` is the new value and `node` is the current one. */
-  readonly differences: readonly Difference[];
+  readonly differences: readonly ConfigDifference[];
   /** The differences as text, one line each. */
   readonly lines: readonly string[];
   /** If settings move to new documents, this lists the differences including moves, which can also restart a pod. */
-  readonly withMoves?: readonly Difference[] | undefined;
+  readonly withMoves?: readonly ConfigDifference[] | undefined;
   /** Each note is a sentence about a risk, or about a setting that is not applied and how to apply it. */
   readonly notes: readonly string[];
-  readonly stays?: Stays | undefined;
-  readonly method: Method;
+  readonly stays?: RetainedPaths | undefined;
+  readonly method: ApplyMethod;
   /** The target of an upgrade, if some differences need one instead of a new configuration. */
   readonly upgrade?: UpgradeTarget | undefined;
 }
 
 /** The talosctl command that updates the manifests after a Kubernetes upgrade, or the reason there is none. */
-export type Manifests = { readonly command: readonly string[] } | { readonly problem: string };
+export type ManifestsCommandResult = { readonly command: readonly string[] } | { readonly problem: string };
 
 export type ConfigChangeStatus =
   | { readonly kind: 'reading' }
@@ -35,7 +35,7 @@ export type ConfigChangeStatus =
   | {
       readonly kind: 'left out';
       readonly reason: string;
-      readonly stays?: Stays | undefined;
+      readonly stays?: RetainedPaths | undefined;
       readonly upgrade?: UpgradeTarget | undefined;
     }
   | {
@@ -45,32 +45,35 @@ export type ConfigChangeStatus =
       /** This is true if the folder or the node could not be read fully, so the desired configuration is unknown. */
       readonly isUnread?: boolean;
     }
-  | { readonly kind: 'ready'; readonly change: NodeChange };
+  | { readonly kind: 'ready'; readonly change: NodeConfigChange };
 
 /**
  * talosctl reads the configuration from an unnamed file that no other process can open. It is full of secrets, so it
  * must not appear in any folder or argument.
  */
-export const configurationFile = '/dev/fd/3';
+export const configDescriptorPath = '/dev/fd/3';
 
-const modes: Readonly<Record<Exclude<Method, 'trial'>, string>> = { staged: 'staged', written: 'no-reboot' };
+const talosctlModeByMethod: Readonly<Record<Exclude<ApplyMethod, 'trial'>, string>> = {
+  staged: 'staged',
+  written: 'no-reboot',
+};
 
 /**
  * The mode is always explicit, because by default Talos 1.13 and older reboots immediately if necessary, without a
  * drain.
  * @param trial - the duration of a trial, in seconds
  */
-export function applyCommand(method: Method, trial: number): readonly string[] {
-  const mode = method === 'trial' ? ['try', '--timeout', `${trial}s`] : [modes[method]];
-  return ['apply-config', '--file', configurationFile, '--mode', ...mode];
+export function buildApplyConfigCommand(method: ApplyMethod, trial: number): readonly string[] {
+  const mode = method === 'trial' ? ['try', '--timeout', `${trial}s`] : [talosctlModeByMethod[method]];
+  return ['apply-config', '--file', configDescriptorPath, '--mode', ...mode];
 }
 
 /** This command makes a configuration that is on trial permanent. */
-export const keepCommand: readonly string[] = applyCommand('written', 0);
+export const makePermanentCommand: readonly string[] = buildApplyConfigCommand('written', 0);
 
 /** A new Kubernetes image may take this long to become healthy. */
-export const imageTrial = 300;
+export const imageTrialSeconds = 300;
 
 /** A changed static pod needs as long as a new image, or the trial would end before the pod is proven healthy. */
-export const trialWith = (trial: number, changedPods: readonly string[] = []): number =>
-  changedPods.length === 0 ? trial : Math.max(trial, imageTrial);
+export const getTrialSeconds = (trial: number, changedPods: readonly string[] = []): number =>
+  changedPods.length === 0 ? trial : Math.max(trial, imageTrialSeconds);

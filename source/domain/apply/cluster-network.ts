@@ -1,34 +1,37 @@
-import { defaultAt } from '../drift/compare.ts';
+import { getTalosDefault } from '../drift/compare.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { valueAt } from '../drift/facts-of.ts';
+import { getDocumentValue } from '../drift/facts-of.ts';
 
-type Documents = readonly ConfigurationDocument[];
+type ConfigurationDocuments = readonly ConfigurationDocument[];
 
 /** Kubernetes has already assigned addresses or names from these settings, and they remain after a change. */
-const handedOut = {
+const leftoverTextByField = {
   podSubnets: 'nodes and pods keep addresses of the old pod subnet',
   serviceSubnets: 'Services keep addresses of the old service subnet',
   dnsDomain: 'pods and CoreDNS keep the old DNS domain',
 } as const;
 
 /** Reads the field from the new or the old configuration format, and falls back to the Talos default. */
-function getNetworkFieldValues(documents: Documents, field: string): readonly unknown[] {
-  const places = [
-    valueAt(documents, 'KubeNetworkConfig', field),
-    valueAt(documents, 'v1alpha1', 'cluster', 'network', field),
-    defaultAt(`v1alpha1.cluster.network.${field}`),
+function getNetworkFieldValues(documents: ConfigurationDocuments, field: string): readonly unknown[] {
+  const candidates = [
+    getDocumentValue(documents, 'KubeNetworkConfig', field),
+    getDocumentValue(documents, 'v1alpha1', 'cluster', 'network', field),
+    getTalosDefault(`v1alpha1.cluster.network.${field}`),
   ];
-  return places.map((value) => [value].flat().filter(Boolean)).find(({ length }) => length > 0) ?? [];
+  return candidates.map((value) => [value].flat().filter(Boolean)).find(({ length }) => length > 0) ?? [];
 }
 
 /**
  * Warns if the cluster network loses a subnet or its domain. Talos accepts that, and the harm shows only when pods
  * restart. Adding a subnet, e.g. for IPv6, removes nothing and gives no warning.
  */
-export function clusterNetworkNotes(before: Documents, after: Documents): readonly string[] {
-  return Object.entries(handedOut).flatMap(([field, left]) => {
-    const staying = getNetworkFieldValues(after, field);
-    const isKept = getNetworkFieldValues(before, field).every((value) => staying.includes(value));
-    return isKept ? [] : [`${left}, so networking may break, also after the trial`];
+export function listClusterNetworkWarnings(
+  before: ConfigurationDocuments,
+  after: ConfigurationDocuments,
+): readonly string[] {
+  return Object.entries(leftoverTextByField).flatMap(([field, leftoverText]) => {
+    const newValues = getNetworkFieldValues(after, field);
+    const isRetained = getNetworkFieldValues(before, field).every((value) => newValues.includes(value));
+    return isRetained ? [] : [`${leftoverText}, so networking may break, also after the trial`];
   });
 }

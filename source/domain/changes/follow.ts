@@ -7,7 +7,7 @@ export interface KeyedObservation {
 }
 
 /** The state that was last reported to the user, and the state that has been observed since. */
-export interface Followed<T extends KeyedObservation> {
+export interface TrackedChange<T extends KeyedObservation> {
   /** This is null if the subject is new and nothing has been reported yet. */
   readonly told: T | null;
   /** This is null if the subject no longer exists. */
@@ -18,22 +18,22 @@ export interface Followed<T extends KeyedObservation> {
   readonly worseSince: number | null;
 }
 
-const isSame = (a: KeyedObservation | null, b: KeyedObservation | null): boolean => a?.key === b?.key;
+const hasSameKey = (a: KeyedObservation | null, b: KeyedObservation | null): boolean => a?.key === b?.key;
 
 const isWorse = (observation: KeyedObservation | null, reported: KeyedObservation | null): boolean =>
   (observation?.gravity ?? -1) > (reported?.gravity ?? -1);
 
 /** Records a new observation. A state must last for `steadyMs` to count. */
-export function follow<T extends KeyedObservation>(
-  before: Followed<T> | undefined,
+export function trackObservation<T extends KeyedObservation>(
+  before: TrackedChange<T> | undefined,
   now: T | null,
   at: number,
   steadyMs: number,
-): Followed<T> {
+): TrackedChange<T> {
   if (!before) return { told: null, now, since: at, worseSince: at };
   if (now === before.now) return before;
-  if (isSame(now, before.now)) return { ...before, now };
-  const wasCalm = isSame(before.now, before.told) && at - before.since >= steadyMs;
+  if (hasSameKey(now, before.now)) return { ...before, now };
+  const wasCalm = hasSameKey(before.now, before.told) && at - before.since >= steadyMs;
   const worseSince = wasCalm ? null : before.worseSince;
   return {
     ...before,
@@ -44,7 +44,12 @@ export function follow<T extends KeyedObservation>(
 }
 
 /** Returns when the current state started or, for an intermittent problem, when it first appeared. */
-export function beganAt({ told: reported, now, since, worseSince }: Followed<KeyedObservation>): number {
+export function getChangeStartTime({
+  told: reported,
+  now,
+  since,
+  worseSince,
+}: TrackedChange<KeyedObservation>): number {
   return isWorse(now, reported) ? (worseSince ?? since) : since;
 }
 
@@ -52,12 +57,12 @@ export function beganAt({ told: reported, now, since, worseSince }: Followed<Key
  * Returns when the change may be reported, or null if nothing changed. An improvement must last without interruption.
  * An intermittent problem is also reported, but only once.
  */
-export function tellableAt(followed: Followed<KeyedObservation>, steadyMs: number): number | null {
-  return isSame(followed.now, followed.told) ? null : beganAt(followed) + steadyMs;
+export function getReportableTime(tracked: TrackedChange<KeyedObservation>, steadyMs: number): number | null {
+  return hasSameKey(tracked.now, tracked.told) ? null : getChangeStartTime(tracked) + steadyMs;
 }
 
-export const markReported = <T extends KeyedObservation>(followed: Followed<T>): Followed<T> => ({
-  ...followed,
-  told: followed.now,
+export const markReported = <T extends KeyedObservation>(tracked: TrackedChange<T>): TrackedChange<T> => ({
+  ...tracked,
+  told: tracked.now,
   worseSince: null,
 });

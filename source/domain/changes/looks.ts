@@ -1,10 +1,10 @@
 import type { EtcdSummary } from '../etcd.ts';
-import { etcdAssessment } from '../health/cluster.ts';
-import type { Assessment, Health } from '../health.ts';
-import { getHealthSeverity, nodeAssessment } from '../health.ts';
-import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { listed } from '../words.ts';
+import { assessEtcdInDetail } from '../health/cluster.ts';
+import type { Health, HealthAssessment } from '../health.ts';
+import { assessNodeInDetail, getHealthSeverity } from '../health.ts';
+import { getLastValue, isNotAllowed, type Loaded } from '../loaded.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
+import { formatNameList } from '../words.ts';
 import type { KeyedObservation } from './follow.ts';
 
 /** A summary of the health of a node or of etcd. */
@@ -23,24 +23,24 @@ export interface HealthObservation extends KeyedObservation {
 }
 
 /** Returns false until the facts that determine health have been read or have definitely failed. */
-const isKnown = ({ contact, facts }: NodeRecord): boolean =>
-  contact.failures >= triesUntilUnhealthy ||
+const isHealthKnown = ({ contact, facts }: NodeRecord): boolean =>
+  contact.failures >= failureThreshold ||
   [facts.machineStatus, facts.services].every(
-    (fact: Loaded<unknown>) => lastValue(fact) !== null || isNotAllowed(fact),
+    (fact: Loaded<unknown>) => getLastValue(fact) !== null || isNotAllowed(fact),
   );
 
 function buildObservation(
-  about: Pick<HealthObservation, 'name' | 'version' | 'isCordoned'>,
-  { health, reasons }: Assessment,
+  subject: Pick<HealthObservation, 'name' | 'version' | 'isCordoned'>,
+  { health, reasons }: HealthAssessment,
 ): HealthObservation {
   // Only degraded health includes its reasons, because each connection attempt can fail differently.
   const keys = health === 'degraded' ? reasons.map(({ key }) => key) : [];
   const healthKey = [health, ...keys].join('; ');
   return {
-    ...about,
+    ...subject,
     health,
     healthKey,
-    key: [healthKey, about.version, about.isCordoned].join('; '),
+    key: [healthKey, subject.version, subject.isCordoned].join('; '),
     gravity: getHealthSeverity(health),
     reasons: reasons.map(({ text }) => text),
     short: reasons[0]?.short ?? null,
@@ -48,16 +48,16 @@ function buildObservation(
 }
 
 export function observeNodeHealth(node: NodeRecord): HealthObservation | null {
-  if (!isKnown(node)) return null;
-  const version = lastValue(node.facts.version)?.talosVersion ?? null;
-  const isCordoned = lastValue(node.facts.kubernetes)?.cordoned ?? null;
-  return buildObservation({ name: nodeName(node), version, isCordoned }, nodeAssessment(node));
+  if (!isHealthKnown(node)) return null;
+  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+  const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned ?? null;
+  return buildObservation({ name: nodeName(node), version, isCordoned }, assessNodeInDetail(node));
 }
 
 /** Returns null while nothing is known about etcd. */
 export function observeEtcdHealth(etcd: EtcdSummary): HealthObservation | null {
   if (etcd.isPending) return null;
-  return buildObservation({ name: 'etcd', version: null, isCordoned: null }, etcdAssessment(etcd));
+  return buildObservation({ name: 'etcd', version: null, isCordoned: null }, assessEtcdInDetail(etcd));
 }
 
 /** A change that has lasted long enough to be reported. */
@@ -71,16 +71,16 @@ export interface NoticedChange {
 }
 
 /** Returns false if only a reason or the version changed, or if the subject is new or gone. */
-export const isOfHealth = ({ before, now }: NoticedChange): boolean =>
+export const isHealthChange = ({ before, now }: NoticedChange): boolean =>
   before !== null && now !== null && before.health !== now.health;
 
-const worstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
+const healthsWorstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
 
 function describeHealthGroup(health: Health, observations: readonly HealthObservation[]): string {
   const label = health === 'healthy' ? 'healthy again' : health;
   const shorts = new Set(observations.map(({ short }) => short));
   const [short = null] = shorts.size === 1 ? shorts : [];
-  const names = listed(observations.map(({ name }) => name));
+  const names = formatNameList(observations.map(({ name }) => name));
   const count = observations.length > 4 ? `${observations.length} ` : '';
   return `${count}${label}: ${names}${short === null ? '' : ` (${short})`}`;
 }
@@ -88,7 +88,7 @@ function describeHealthGroup(health: Health, observations: readonly HealthObserv
 /** Returns one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
 export function describeHealthChanges(changes: readonly NoticedChange[]): string {
   const observations = changes.flatMap(({ now }) => now ?? []);
-  return worstFirst
+  return healthsWorstFirst
     .flatMap((health) => {
       const own = observations.filter((observation) => observation.health === health);
       return own.length === 0 ? [] : [describeHealthGroup(health, own)];

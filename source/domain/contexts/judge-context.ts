@@ -1,5 +1,5 @@
 import { compareVersions } from '../versions.ts';
-import { counted, listed } from '../words.ts';
+import { formatNameList, pluralize } from '../words.ts';
 import type { ContextCheck } from './types.ts';
 
 /** The data that a quick health check has read from a cluster. */
@@ -13,21 +13,21 @@ export interface ContextReadings {
 }
 
 /** Derives a cluster's health from a quick check. Unknown values never count as healthy. */
-export function judgeContext({ asked, versions, ready }: ContextReadings): ContextCheck {
+export function assessContext({ asked, versions, ready }: ContextReadings): ContextCheck {
   if (versions.size === 0) return { kind: 'unknown', why: 'no node responded' };
-  const silent = asked.filter((node) => !versions.has(node));
+  const unresponsive = asked.filter((node) => !versions.has(node));
   const notReady = asked.filter((node) => ready.get(node) === false);
   const unknown = asked.filter((node) => versions.has(node) && !ready.has(node));
   const problems = [
-    ...(silent.length === 0 ? [] : [`not responding: ${listed(silent)}`]),
-    ...(notReady.length === 0 ? [] : [`not ready: ${listed(notReady)}`]),
-    ...(unknown.length === 0 ? [] : [`readiness unknown: ${listed(unknown)}`]),
+    ...(unresponsive.length === 0 ? [] : [`not responding: ${formatNameList(unresponsive)}`]),
+    ...(notReady.length === 0 ? [] : [`not ready: ${formatNameList(notReady)}`]),
+    ...(unknown.length === 0 ? [] : [`readiness unknown: ${formatNameList(unknown)}`]),
   ];
-  const isDegraded = silent.length + notReady.length > 0;
+  const isDegraded = unresponsive.length + notReady.length > 0;
   return {
     kind: 'checked',
     health: isDegraded ? 'degraded' : unknown.length > 0 ? 'unknown' : 'healthy',
-    summary: problems.length === 0 ? `${counted(asked.length, 'node')} ready` : problems.join('; '),
+    summary: problems.length === 0 ? `${pluralize(asked.length, 'node')} ready` : problems.join('; '),
     versions: [...new Set(versions.values())].sort(compareVersions),
   };
 }

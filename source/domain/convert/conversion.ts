@@ -1,5 +1,5 @@
-import type { FolderFileError, FolderPlace } from '../drift/drift-state.ts';
-import type { FilePlan } from './plan.ts';
+import type { FolderFileError, FolderLocation } from '../drift/drift-state.ts';
+import type { FileConversionPlan } from './plan.ts';
 
 /** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
 export interface ManualEdit {
@@ -9,7 +9,7 @@ export interface ManualEdit {
   readonly adds: string;
 }
 
-export interface ConvertedFile extends FilePlan {
+export interface ConvertedFile extends FileConversionPlan {
   /** The reason why the file cannot be changed automatically, or null if it can. */
   readonly fixed: string | null;
   /** This is null if the file will not be written. */
@@ -18,7 +18,7 @@ export interface ConvertedFile extends FilePlan {
 }
 
 /** The result of validating a machine's new configuration with talosctl. */
-export interface MachineProof {
+export interface MachineValidation {
   readonly name: string;
   /** The error if talosctl rejects the current configuration. Nothing is then written for this machine. */
   readonly refused: string | null;
@@ -29,7 +29,7 @@ export interface MachineProof {
 export interface Conversion {
   readonly files: readonly ConvertedFile[];
   /** This covers machines whose files change (even by hand) and machines that talosctl rejects. */
-  readonly machines: readonly MachineProof[];
+  readonly machines: readonly MachineValidation[];
   readonly mistakes: readonly FolderFileError[];
   /** These files may contain old-form settings that could not be detected. */
   readonly unexamined: readonly string[];
@@ -38,24 +38,24 @@ export interface Conversion {
 }
 
 /** A location in the repository that refers to a talosctl version too old for the new documents. */
-export interface OtherUser extends FolderPlace {
+export interface OldTalosctlReference extends FolderLocation {
   readonly minor: string;
 }
 
-export interface ShownConversion extends Conversion {
+export interface ConversionReport extends Conversion {
   readonly folder: string;
-  readonly others: readonly OtherUser[];
+  readonly others: readonly OldTalosctlReference[];
   /** These machines did not report their Talos version. Each entry includes the reason. */
   readonly unread: readonly string[];
 }
 
-export const changedIn = ({ files }: Conversion): readonly ConvertedFile[] =>
+export const listChangedFiles = ({ files }: Conversion): readonly ConvertedFile[] =>
   files.filter(({ change }) => change !== null);
 
 /** Changes that must be made by hand also count. */
-export const hasWork = ({ files }: Conversion): boolean =>
+export const hasAnythingToConvert = ({ files }: Conversion): boolean =>
   files.some(({ change, byHand }) => change !== null || byHand !== null);
 
 /** Returns true if a file or machine could not be read, or talosctl rejects a current configuration. */
-export const hasProblems = ({ mistakes, unread, machines }: ShownConversion): boolean =>
+export const hasConversionProblems = ({ mistakes, unread, machines }: ConversionReport): boolean =>
   mistakes.length + unread.length > 0 || machines.some(({ refused }) => refused !== null);

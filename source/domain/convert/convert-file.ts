@@ -1,12 +1,12 @@
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { valueAt } from '../drift/facts-of.ts';
-import { type Fields, isFields } from '../fields.ts';
-import { fieldPath, openOldForm, valueIn } from './old-form.ts';
-import { excludedBy, subsystems } from './rules.ts';
-import type { Context, NewDocument, OtherFiles, Subsystem } from './subsystem.ts';
+import { getDocumentValue } from '../drift/facts-of.ts';
+import { isPlainObject, type PlainObject } from '../fields.ts';
+import { createOldFormReader, getValueAtPath, parseFieldPath } from './old-form.ts';
+import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
+import type { ConversionContext, MergedFilesLookup, NewDocument, Subsystem } from './subsystem.ts';
 
 /** A file in the folder that contains configurations or patches. */
-export interface FolderFile {
+export interface ConvertibleFile {
   /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigurationDocument[];
@@ -19,7 +19,7 @@ export interface FolderFile {
 }
 
 /** The documents that one subsystem of a file would become, and any reasons that prevent it. */
-export interface Attempt {
+export interface ConversionAttempt {
   readonly subsystem: Subsystem;
   /** These are the subsystem's field paths that occur in the file. */
   readonly places: readonly string[];
@@ -27,22 +27,22 @@ export interface Attempt {
   readonly refusals: readonly string[];
 }
 
-const isInside = (place: string, other: string): boolean => place.startsWith(`${other}.`);
+const isSubpath = (path: string, other: string): boolean => path.startsWith(`${other}.`);
 
 /** Lists other subsystems' paths that are nested in this one's, e.g. node settings under the kubelet. */
-const othersIn = ({ name, takes }: Subsystem): readonly string[] =>
-  subsystems
+const listForeignPaths = ({ name, takes }: Subsystem): readonly string[] =>
+  convertibleSubsystems
     .filter((other) => other.name !== name)
-    .flatMap((other) => other.takes.filter((place) => takes.some((own) => isInside(place, own))));
+    .flatMap((other) => other.takes.filter((path) => takes.some((own) => isSubpath(path, own))));
 
 /** Lists the subsystem's paths in the document. An empty section counts, because Talos checks for presence. */
-export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] {
-  const others = othersIn(subsystem);
-  return subsystem.takes.filter((place) => {
-    const value = valueIn(main, fieldPath(place));
-    if (!isFields(value)) return value !== undefined;
+export function listPresentPaths(main: PlainObject, subsystem: Subsystem): readonly string[] {
+  const others = listForeignPaths(subsystem);
+  return subsystem.takes.filter((path) => {
+    const value = getValueAtPath(main, parseFieldPath(path));
+    if (!isPlainObject(value)) return value !== undefined;
     const names = Object.keys(value);
-    return names.length === 0 || names.some((name) => !others.includes(`${place}.${name}`));
+    return names.length === 0 || names.some((name) => !others.includes(`${path}.${name}`));
   });
 }
 
@@ -50,32 +50,39 @@ const getDocumentKey = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): str
   `${kind} ${name ?? ''}`.trimEnd();
 
 /** Returns a message for each duplicate document, and for each new field that the file already sets. */
-function takenFields(documents: readonly NewDocument[], { documents: there }: FolderFile): readonly string[] {
+function listFieldConflicts(
+  documents: readonly NewDocument[],
+  { documents: existing }: ConvertibleFile,
+): readonly string[] {
   return documents.flatMap((one) => {
-    const same = there.find((other) => getDocumentKey(other) === getDocumentKey(one));
-    const twice = documents.filter((other) => getDocumentKey(other) === getDocumentKey(one)).length > 1;
-    if (twice) return [`there would be two documents ${getDocumentKey(one)}`];
+    const same = existing.find((other) => getDocumentKey(other) === getDocumentKey(one));
+    const isDuplicate = documents.filter((other) => getDocumentKey(other) === getDocumentKey(one)).length > 1;
+    if (isDuplicate) return [`there would be two documents ${getDocumentKey(one)}`];
     return Object.entries(one.content)
       .filter(([field, value]) => value !== undefined && same?.value[field] !== undefined)
       .map(([field]) => `${getDocumentKey(one)} has ${field} already: merge them by hand`);
   });
 }
 
-const getMainDocument = ({ documents }: FolderFile): Fields =>
+const getMainDocument = ({ documents }: ConvertibleFile): PlainObject =>
   documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
 
-function endpointIn({ documents }: FolderFile): string | null {
+function findClusterEndpoint({ documents }: ConvertibleFile): string | null {
   const endpoint =
-    valueAt(documents, 'v1alpha1', 'cluster', 'controlPlane', 'endpoint') ??
-    valueAt(documents, 'KubeClusterConfig', 'endpoint');
+    getDocumentValue(documents, 'v1alpha1', 'cluster', 'controlPlane', 'endpoint') ??
+    getDocumentValue(documents, 'KubeClusterConfig', 'endpoint');
   return typeof endpoint === 'string' ? endpoint : null;
 }
 
-function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Attempt | null {
+function tryConvertSubsystem(
+  file: ConvertibleFile,
+  subsystem: Subsystem,
+  context: ConversionContext,
+): ConversionAttempt | null {
   const main = getMainDocument(file);
-  const old = openOldForm(main);
+  const old = createOldFormReader(main);
   const kept = subsystem.keeps?.(old, context) ?? [];
-  const places = placesIn(main, subsystem).filter((place) => !kept.includes(place));
+  const places = listPresentPaths(main, subsystem).filter((path) => !kept.includes(path));
   if (places.length === 0) return null;
   const documents = subsystem.makes(old, context);
   const deletes = places.find(old.deletes);
@@ -84,26 +91,26 @@ function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Atte
     : [
         ...old.refusals,
         ...(documents.some(({ name }) => name === '') ? [`an entry of ${places.join(' or ')} has no name`] : []),
-        ...old.left(places, othersIn(subsystem)).map((place) => `${place} has no equivalent in the new form`),
-        ...takenFields(documents, file),
+        ...old.left(places, listForeignPaths(subsystem)).map((path) => `${path} has no equivalent in the new form`),
+        ...listFieldConflicts(documents, file),
       ];
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };
 }
 
 /** Lists the document kinds that replace a subsystem in the new form. */
 const listSubsystemKinds = ({ takes }: Subsystem): readonly string[] =>
-  Object.keys(excludedBy).filter((kind) =>
-    excludedBy[kind]?.some((place) => takes.some((own) => place === own || isInside(place, own))),
+  Object.keys(conflictingPathsByKind).filter((kind) =>
+    conflictingPathsByKind[kind]?.some((path) => takes.some((own) => path === own || isSubpath(path, own))),
   );
 
-const isIn = (file: FolderFile, subsystem: Subsystem): boolean =>
-  placesIn(getMainDocument(file), subsystem).length > 0 ||
+const hasSubsystem = (file: ConvertibleFile, subsystem: Subsystem): boolean =>
+  listPresentPaths(getMainDocument(file), subsystem).length > 0 ||
   file.documents.some(({ kind }) => listSubsystemKinds(subsystem).includes(kind));
 
-const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
-  values: (place) =>
+const createFileLookup = (files: readonly ConvertibleFile[]): MergedFilesLookup => ({
+  values: (path) =>
     files
-      .map((file) => valueIn(getMainDocument(file), fieldPath(place)))
+      .map((file) => getValueAtPath(getMainDocument(file), parseFieldPath(path)))
       .filter((one) => one !== undefined && one !== null),
   has: (kind, name) =>
     files.some(({ documents }) =>
@@ -116,21 +123,21 @@ const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
  * @param earlier - the files that are merged before this one, for any machine
  * @param later - the files that are merged after it
  */
-export function attemptsFor(
-  file: FolderFile,
-  users: Pick<Context, 'role' | 'bootsWithUki'>,
-  earlier: readonly FolderFile[],
-  later: readonly FolderFile[],
-): readonly Attempt[] {
+export function tryConvertFile(
+  file: ConvertibleFile,
+  machineTraits: Pick<ConversionContext, 'role' | 'bootsWithUki'>,
+  earlier: readonly ConvertibleFile[],
+  later: readonly ConvertibleFile[],
+): readonly ConversionAttempt[] {
   const context = {
-    ...users,
-    endpoint: endpointIn(file),
-    earlier: otherFiles(earlier),
-    others: otherFiles([...earlier, ...later]),
-    has: otherFiles([file]).has,
+    ...machineTraits,
+    endpoint: findClusterEndpoint(file),
+    earlier: createFileLookup(earlier),
+    others: createFileLookup([...earlier, ...later]),
+    has: createFileLookup([file]).has,
   };
-  return subsystems.flatMap((subsystem) => {
-    const isFirst = !earlier.some((one) => isIn(one, subsystem));
-    return attempt(file, subsystem, { ...context, isFirst }) ?? [];
+  return convertibleSubsystems.flatMap((subsystem) => {
+    const isFirst = !earlier.some((one) => hasSubsystem(one, subsystem));
+    return tryConvertSubsystem(file, subsystem, { ...context, isFirst }) ?? [];
   });
 }

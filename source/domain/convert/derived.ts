@@ -1,12 +1,12 @@
-import { type PrintedResource, valuesWithout } from '../apply/derived-values.ts';
+import { flattenWithMaskedSecrets, type TalosResourceEntry } from '../apply/derived-values.ts';
 
-const operators = 'DHCP and virtual IPs';
+const operatorsLabel = 'DHCP and virtual IPs';
 
 /**
  * Talos derives these resource types from its configuration (pkg/machinery/resources). The labels are part of the keys
  * that are stored before a conversion, so they must not change.
  */
-export const comparedTypes: Readonly<Record<string, string>> = {
+export const comparedResourceLabels: Readonly<Record<string, string>> = {
   staticpods: 'static pods',
   kubeletspecs: 'kubelet',
   'nodelabelspecs.k8s.talos.dev': 'labels',
@@ -15,28 +15,28 @@ export const comparedTypes: Readonly<Record<string, string>> = {
   'addressspecs.net.talos.dev': 'addresses',
   'routespecs.net.talos.dev': 'routes',
   'linkspecs.net.talos.dev': 'interfaces',
-  'operatorspecs.net.talos.dev': operators,
+  'operatorspecs.net.talos.dev': operatorsLabel,
   'resolverspecs.net.talos.dev': 'name servers',
   'timeserverspecs.net.talos.dev': 'time servers',
   'kernelparamspecs.runtime.talos.dev': 'kernel parameters',
   'kernelmodulespecs.runtime.talos.dev': 'kernel modules',
 };
 
-export type DerivedResource = PrintedResource;
+export type DerivedResource = TalosResourceEntry;
 
 /** Values by path, e.g. "static pods kube-apiserver: … --profiling". Secrets are stored only as digests. */
 export type DerivedValues = Readonly<Record<string, string>>;
 
 /** Flattens resources of one type. Each secret is replaced by its `digest`, so changes are still detected. */
-export const derivedFrom = (
+export const extractDerivedValues = (
   type: string,
   resources: readonly DerivedResource[],
   digest: (secret: string) => string,
 ): DerivedValues =>
   Object.fromEntries(
     resources.flatMap((resource) =>
-      valuesWithout(type, resource, (secret) => `hidden, ${digest(secret)}`).map(([place, value]) => [
-        `${comparedTypes[type] ?? type} ${resource.id}: ${place}`,
+      flattenWithMaskedSecrets(type, resource, (secret) => `hidden, ${digest(secret)}`).map(([place, value]) => [
+        `${comparedResourceLabels[type] ?? type} ${resource.id}: ${place}`,
         value,
       ]),
     ),
@@ -50,10 +50,10 @@ export interface DerivedChange {
 }
 
 /** The new form replaces the --anonymous-auth argument with an equivalent file (control_plane_final.go). */
-const sameEffect = /^static pods kube-apiserver: .*--(?:anonymous-auth|authentication-config)$/;
+const authArgumentPattern = /^static pods kube-apiserver: .*--(?:anonymous-auth|authentication-config)$/;
 
 /** The new form always mounts the machine's trusted certificates into the API server (config/types/k8s/apiserver.go). */
-const trustedRoots: DerivedValues = Object.fromEntries(
+const caRootsMountValues: DerivedValues = Object.fromEntries(
   Object.entries({
     'volumes[ca-roots].name': 'ca-roots',
     'volumes[ca-roots].hostPath.path': '/etc/ssl/certs',
@@ -64,7 +64,7 @@ const trustedRoots: DerivedValues = Object.fromEntries(
 );
 
 /** Talos chooses these values again at each boot. They may change, but must not disappear. */
-const pickedAtBoot: readonly (readonly [place: string, value: RegExp])[] = [
+const valuesChosenAtBoot: readonly (readonly [place: string, value: RegExp])[] = [
   // The static pod server listens on any free port (k8s/static_pod_server.go).
   ['kubelet kubelet: config.staticPodURL', /^http:\/\/127\.0\.0\.1:\d+$/],
   // The key is only kept in memory (siderolink/manager.go).
@@ -72,18 +72,18 @@ const pickedAtBoot: readonly (readonly [place: string, value: RegExp])[] = [
 ];
 
 /** KubeSpan peers come from discovery, and Talos tries their endpoints in turn (kubespan/manager.go). */
-const kubeSpanPeers = 'interfaces kubespan: wireguard.peers[';
+const kubeSpanPeersPrefix = 'interfaces kubespan: wireguard.peers[';
 
-function isHarmless({ place, before, after }: DerivedChange): boolean {
-  if (place.startsWith(kubeSpanPeers)) return true;
-  if (before === null) return after === trustedRoots[place];
-  return pickedAtBoot.some(([at, value]) => at === place && value.test(before) && value.test(after ?? ''));
+function isHarmlessChange({ place, before, after }: DerivedChange): boolean {
+  if (place.startsWith(kubeSpanPeersPrefix)) return true;
+  if (before === null) return after === caRootsMountValues[place];
+  return valuesChosenAtBoot.some(([at, value]) => at === place && value.test(before) && value.test(after ?? ''));
 }
 
 /** A reboot hands a virtual IP to another node, so its operator is compared instead of its address. */
 function withoutVirtualAddresses(changes: readonly DerivedChange[], now: DerivedValues): readonly DerivedChange[] {
   const addresses = Object.entries(now)
-    .filter(([place]) => place.startsWith(operators) && place.endsWith(': vip.ip'))
+    .filter(([place]) => place.startsWith(operatorsLabel) && place.endsWith(': vip.ip'))
     .map(([, ip]) => `/${ip}/${ip.includes(':') ? 128 : 32}: `);
   return changes.filter(
     ({ place }) => !(place.startsWith('addresses ') && addresses.some((one) => place.includes(one))),
@@ -91,14 +91,14 @@ function withoutVirtualAddresses(changes: readonly DerivedChange[], now: Derived
 }
 
 /** Route IDs change in Talos 1.15, so matching by ID would make every route differ after an upgrade. */
-const routeFields = ['dst', 'gateway', 'outLinkName', 'table', 'priority', 'family'];
+const routeIdentityFields = ['dst', 'gateway', 'outLinkName', 'table', 'priority', 'family'];
 
-function withNamedRoutes(derived: DerivedValues): DerivedValues {
+function withStableRouteKeys(derived: DerivedValues): DerivedValues {
   return Object.fromEntries(
     Object.entries(derived).map(([place, value]) => {
       const [, route, field] = /^(routes .+): (\S+)$/.exec(place) ?? [];
       if (route === undefined) return [place, value];
-      const own = routeFields.flatMap((name) => derived[`${route}: ${name}`] ?? []);
+      const own = routeIdentityFields.flatMap((name) => derived[`${route}: ${name}`] ?? []);
       return [`routes ${own.join(' ')}: ${field}`, value];
     }),
   );
@@ -106,14 +106,14 @@ function withNamedRoutes(derived: DerivedValues): DerivedValues {
 
 /** Lists the values that differ, except those that every reboot or every conversion changes. */
 export function diffDerivedValues(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
-  const [before, after] = [withNamedRoutes(first), withNamedRoutes(last)];
+  const [before, after] = [withStableRouteKeys(first), withStableRouteKeys(last)];
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   // Values that were saved by earlier versions do not include the operators.
-  const hasOperators = Object.keys(before).some((place) => place.startsWith(operators));
+  const hasOperators = Object.keys(before).some((place) => place.startsWith(operatorsLabel));
   const all = places
-    .filter((place) => before[place] !== after[place] && (hasOperators || !place.startsWith(operators)))
+    .filter((place) => before[place] !== after[place] && (hasOperators || !place.startsWith(operatorsLabel)))
     .map((place) => ({ place, before: before[place] ?? null, after: after[place] ?? null }));
-  const changes = withoutVirtualAddresses(all, after).filter((one) => !isHarmless(one));
-  const moved = changes.filter(({ place }) => sameEffect.test(place));
+  const changes = withoutVirtualAddresses(all, after).filter((one) => !isHarmlessChange(one));
+  const moved = changes.filter(({ place }) => authArgumentPattern.test(place));
   return moved.length === 2 ? changes.filter((one) => !moved.includes(one)) : changes;
 }

@@ -1,122 +1,132 @@
-import { isFields } from '../fields.ts';
-import { ofManifests } from './of-manifests.ts';
-import { formatFieldPath, type OldForm, type OldSection } from './old-form.ts';
+import { isPlainObject } from '../fields.ts';
+import { manifestsSubsystem } from './of-manifests.ts';
+import { formatFieldPath, type OldFormReader, type OldFormSection } from './old-form.ts';
 import {
-  type Context,
-  contentText,
-  document,
-  enabledBy,
-  given,
-  group,
-  isSwitchedOn,
+  buildDocument,
+  type ConversionContext,
+  copyFields,
+  getContentString,
+  groupFields,
+  isFeatureEnabled,
   type NewDocument,
-  pemIn,
-  refuseSplit,
+  omitIfUnset,
+  readEnabledFlag,
+  readPem,
+  refuseSplitSetting,
   type Subsystem,
-  same,
 } from './subsystem.ts';
 
-const apiServer = 'cluster.apiServer';
+const apiServerPath = 'cluster.apiServer';
 
 /** KubeAPIServerConfig rejects these arguments, which belong in another document (types/k8s/apiserver.go). */
-const elsewhere: readonly (readonly [argument: RegExp, kind: string])[] = [
+const relocatedArguments: readonly (readonly [argument: RegExp, kind: string])[] = [
   [/^(?:anonymous-auth|oidc-|authentication-config)/, 'KubeAuthenticationConfig'],
   [/^authorization-/, 'KubeAuthorizerConfig'],
 ];
 
-function refuseArguments(old: OldForm, server: OldSection): void {
+function refuseRelocatedArguments(old: OldFormReader, server: OldFormSection): void {
   for (const { path } of server.in('extraArgs').entries()) {
-    const kind = elsewhere.find(([argument]) => argument.test(String(path.at(-1))))?.[1];
+    const kind = relocatedArguments.find(([argument]) => argument.test(String(path.at(-1))))?.[1];
     if (kind) old.refuse(`${formatFieldPath(path)} must be written as ${kind}`);
   }
 }
 
 /** Patches often delete the plugin that Talos configures by default. */
-const pluginFor = (plugin: OldSection): readonly NewDocument[] =>
-  document(
+const convertAdmissionPlugin = (plugin: OldFormSection): readonly NewDocument[] =>
+  buildDocument(
     'KubeAdmissionControlConfig',
-    plugin.read('$patch') === 'delete' ? { $patch: 'delete' } : same(plugin, 'configuration'),
-    contentText(plugin.take('name')) ?? '',
+    plugin.read('$patch') === 'delete' ? { $patch: 'delete' } : copyFields(plugin, 'configuration'),
+    getContentString(plugin.take('name')) ?? '',
   );
 
-const authorizers = `${apiServer}.authorizationConfig`;
+const authorizersPath = `${apiServerPath}.authorizationConfig`;
 
 /** In the old form, Talos puts Node first and RBAC second unless they are listed (controllers/k8s/control_plane.go). */
-const withUsual = (listed: readonly NewDocument[]): readonly NewDocument[] =>
+const withDefaultAuthorizers = (listed: readonly NewDocument[]): readonly NewDocument[] =>
   ['Node', 'RBAC'].reduce(
     (all, type, at) =>
-      all.some(({ content }) => contentText(content.type) === type)
+      all.some(({ content }) => getContentString(content.type) === type)
         ? all
-        : all.toSpliced(at, 0, ...document('KubeAuthorizerConfig', { type }, type.toLowerCase())),
+        : all.toSpliced(at, 0, ...buildDocument('KubeAuthorizerConfig', { type }, type.toLowerCase())),
     listed,
   );
 
 /** The first authoriser with an opinion decides, so order matters. A patch's documents go last or merge by name. */
-function authorizersFor(old: OldForm, { isFirst, earlier }: Context): readonly NewDocument[] {
+function convertAuthorizers(old: OldFormReader, { isFirst, earlier }: ConversionContext): readonly NewDocument[] {
   const listed = old
-    .at(authorizers)
+    .at(authorizersPath)
     .entries()
     .flatMap((one) => {
-      const fields = same(one, 'type', 'webhook');
-      if (contentText(fields.type) === 'Webhook' && !fields.webhook)
+      const fields = copyFields(one, 'type', 'webhook');
+      if (getContentString(fields.type) === 'Webhook' && !fields.webhook)
         old.refuse(`${formatFieldPath(one.path)} has no webhook settings`);
-      return document('KubeAuthorizerConfig', fields, contentText(one.take('name')) ?? '');
+      return buildDocument('KubeAuthorizerConfig', fields, getContentString(one.take('name')) ?? '');
     });
-  if (isFirst) return withUsual(listed);
+  if (isFirst) return withDefaultAuthorizers(listed);
   const before = earlier
-    .values(authorizers)
+    .values(authorizersPath)
     .flat()
-    .filter(isFields)
-    .flatMap(({ name, type }) => document('KubeAuthorizerConfig', { type: String(type) }, String(name)));
+    .filter(isPlainObject)
+    .flatMap(({ name, type }) => buildDocument('KubeAuthorizerConfig', { type: String(type) }, String(name)));
   const order = (all: readonly NewDocument[]): string => [...new Set(all.map(({ name }) => name))].join();
   const isRepeated = listed.some(({ name }) => before.some((one) => one.name === name));
-  if (isRepeated || order(withUsual([...before, ...listed])) !== order([...withUsual(before), ...listed])) {
+  if (
+    isRepeated ||
+    order(withDefaultAuthorizers([...before, ...listed])) !== order([...withDefaultAuthorizers(before), ...listed])
+  ) {
     old.refuse(
-      `the authorisers would run in a different order: move ${authorizers} to the first file that has ${apiServer}`,
+      `the authorisers would run in a different order: move ${authorizersPath} to the first file that has ${apiServerPath}`,
     );
   }
   return listed;
 }
 
-const ofApiServer: Subsystem = {
+const apiServerSubsystem: Subsystem = {
   name: 'api-server',
-  takes: [apiServer, 'cluster.controlPlane.localAPIServerPort'],
+  takes: [apiServerPath, 'cluster.controlPlane.localAPIServerPort'],
   isForControlPlanes: true,
   makes(old, context) {
     const { isFirst } = context;
-    const server = old.at(apiServer);
-    refuseArguments(old, server);
+    const server = old.at(apiServerPath);
+    refuseRelocatedArguments(old, server);
     // Kubernetes no longer has pod security policies, so this field is dropped.
     server.read('disablePodSecurityPolicy');
     return [
-      ...document('KubeAPIServerConfig', {
-        ...same(server, 'image', 'extraArgs', 'env', 'resources'),
-        apiPort: given(old.at('cluster.controlPlane').take('localAPIServerPort')),
+      ...buildDocument('KubeAPIServerConfig', {
+        ...copyFields(server, 'image', 'extraArgs', 'env', 'resources'),
+        apiPort: omitIfUnset(old.at('cluster.controlPlane').take('localAPIServerPort')),
         certExtraSANs: server.take('certSANs'),
         // The probes need anonymous access, which the old form does not give.
         ...(isFirst && { startupProbes: false }),
       }),
-      ...server.in('admissionControl').entries().flatMap(pluginFor),
-      ...document('KubeAuditPolicyConfig', { configuration: given(server.take('auditPolicy')) }),
-      ...(isFirst ? document('KubeAuthenticationConfig', { configuration: { anonymous: { enabled: false } } }) : []),
-      ...authorizersFor(old, context),
+      ...server.in('admissionControl').entries().flatMap(convertAdmissionPlugin),
+      ...buildDocument('KubeAuditPolicyConfig', { configuration: omitIfUnset(server.take('auditPolicy')) }),
+      ...(isFirst
+        ? buildDocument('KubeAuthenticationConfig', { configuration: { anonymous: { enabled: false } } })
+        : []),
+      ...convertAuthorizers(old, context),
     ];
   },
 };
 
 /** Builds the rule for the controller manager or the scheduler, which a machine may disable. */
-const component = (name: string, field: string, kind: string, ...more: readonly string[]): Subsystem => ({
+const createComponentSubsystem = (
+  name: string,
+  field: string,
+  kind: string,
+  ...extraFields: readonly string[]
+): Subsystem => ({
   name,
   takes: [`cluster.${field}`, `machine.controlPlane.${field}`],
   isForControlPlanes: true,
   makes: (old) =>
-    document(kind, {
-      enabled: enabledBy(old.at(`machine.controlPlane.${field}`)),
-      ...same(old.at(`cluster.${field}`), 'image', ...more, 'extraArgs', 'env', 'resources'),
+    buildDocument(kind, {
+      enabled: readEnabledFlag(old.at(`machine.controlPlane.${field}`)),
+      ...copyFields(old.at(`cluster.${field}`), 'image', ...extraFields, 'extraArgs', 'env', 'resources'),
     }),
 });
 
-const ofProxy: Subsystem = {
+const kubeProxySubsystem: Subsystem = {
   name: 'kube-proxy',
   takes: ['cluster.proxy'],
   isForControlPlanes: true,
@@ -127,91 +137,92 @@ const ofProxy: Subsystem = {
     if (proxy.in('extraArgs').entries().length > 0) {
       old.refuse('cluster.proxy.extraArgs must be written as KubeProxyConfig config');
     }
-    return document('KubeProxyConfig', { enabled: enabledBy(proxy), ...same(proxy, 'image', 'mode') });
+    return buildDocument('KubeProxyConfig', { enabled: readEnabledFlag(proxy), ...copyFields(proxy, 'image', 'mode') });
   },
 };
 
-const ofEncryption: Subsystem = {
+const etcdEncryptionSubsystem: Subsystem = {
   // Existing Secrets become unreadable if the key names or their order change (k8stemplates/apiserver.go).
   name: 'secrets-encryption',
   takes: ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'],
   isForControlPlanes: true,
   makes(old, { earlier }) {
     const [secretbox, aescbc] = ['secretbox', 'aescbc'].map((name) =>
-      given(old.at('cluster').take(`${name}EncryptionSecret`)),
+      omitIfUnset(old.at('cluster').take(`${name}EncryptionSecret`)),
     );
     if (!secretbox && !aescbc) return [];
-    if (ofEncryption.takes.flatMap(earlier.values).some(Boolean)) refuseSplit(old, 'the encryption of Secrets');
+    if (etcdEncryptionSubsystem.takes.flatMap(earlier.values).some(Boolean))
+      refuseSplitSetting(old, 'the encryption of Secrets');
     const providers = [
       ...(secretbox ? [{ secretbox: { keys: [{ name: 'key2', secret: secretbox }] } }] : []),
       ...(aescbc ? [{ aescbc: { keys: [{ name: 'key1', secret: aescbc }] } }] : []),
       { identity: {} },
     ];
-    return document('KubeEtcdEncryptionConfig', {
+    return buildDocument('KubeEtcdEncryptionConfig', {
       config: { resources: [{ resources: ['secrets'], providers }] },
     });
   },
 };
 
-const ofServiceAccount: Subsystem = {
+const serviceAccountSubsystem: Subsystem = {
   name: 'service-account',
   takes: ['cluster.serviceAccount'],
   isForControlPlanes: true,
   makes(old, { endpoint, others }) {
-    const privateKey = pemIn(old, old.at('cluster.serviceAccount'), 'key');
+    const privateKey = readPem(old, old.at('cluster.serviceAccount'), 'key');
     if (endpoint === null) old.refuse('the endpoint of the cluster, which issues the tokens, is not in this file');
     if (others.values('cluster.controlPlane.endpoint').some((other) => other !== endpoint)) {
       old.refuse('the endpoint of the cluster, which issues the tokens, is different in another file');
     }
     if (privateKey === undefined) old.refuse('cluster.serviceAccount has no key');
-    return document('KubeServiceAccountConfig', {
-      issuer: group({ privateKey, issuerURL: endpoint ?? undefined }),
+    return buildDocument('KubeServiceAccountConfig', {
+      issuer: groupFields({ privateKey, issuerURL: endpoint ?? undefined }),
     });
   },
 };
 
 /** These rules follow types/k8s and controllers/k8s/control_plane*.go in the Talos source. */
-export const ofControlPlane: readonly Subsystem[] = [
-  ofServiceAccount,
+export const controlPlaneSubsystems: readonly Subsystem[] = [
+  serviceAccountSubsystem,
   {
     name: 'aggregator-ca',
     takes: ['cluster.aggregatorCA'],
     isForControlPlanes: true,
     makes(old, { earlier }) {
       const authority = old.at('cluster.aggregatorCA');
-      if (earlier.values('cluster.aggregatorCA').length > 0) refuseSplit(old, 'cluster.aggregatorCA');
-      const issuingCA = group({ cert: pemIn(old, authority, 'crt'), key: pemIn(old, authority, 'key') });
-      return document('KubeAggregatorCAConfig', { issuingCA });
+      if (earlier.values('cluster.aggregatorCA').length > 0) refuseSplitSetting(old, 'cluster.aggregatorCA');
+      const issuingCA = groupFields({ cert: readPem(old, authority, 'crt'), key: readPem(old, authority, 'key') });
+      return buildDocument('KubeAggregatorCAConfig', { issuingCA });
     },
   },
-  ofApiServer,
-  component('controller-manager', 'controllerManager', 'KubeControllerManagerConfig'),
-  component('scheduler', 'scheduler', 'KubeSchedulerConfig', 'config'),
-  ofProxy,
+  apiServerSubsystem,
+  createComponentSubsystem('controller-manager', 'controllerManager', 'KubeControllerManagerConfig'),
+  createComponentSubsystem('scheduler', 'scheduler', 'KubeSchedulerConfig', 'config'),
+  kubeProxySubsystem,
   {
     name: 'core-dns',
     takes: ['cluster.coreDNS'],
     isForControlPlanes: true,
     makes: (old) =>
-      document('KubeCoreDNSConfig', {
-        enabled: enabledBy(old.at('cluster.coreDNS')),
-        ...same(old.at('cluster.coreDNS'), 'image'),
+      buildDocument('KubeCoreDNSConfig', {
+        enabled: readEnabledFlag(old.at('cluster.coreDNS')),
+        ...copyFields(old.at('cluster.coreDNS'), 'image'),
       }),
   },
-  ofEncryption,
-  ofManifests,
+  etcdEncryptionSubsystem,
+  manifestsSubsystem,
   {
     name: 'talos-api-access',
     takes: ['machine.features.kubernetesTalosAPIAccess'],
     isForControlPlanes: true,
     makes(old, context) {
-      const place = 'machine.features.kubernetesTalosAPIAccess';
-      const documents = document(
+      const path = 'machine.features.kubernetesTalosAPIAccess';
+      const documents = buildDocument(
         'KubeTalosAPIAccessConfig',
-        same(old.at(place), 'allowedRoles', 'allowedKubernetesNamespaces'),
+        copyFields(old.at(path), 'allowedRoles', 'allowedKubernetesNamespaces'),
       );
-      if (!isSwitchedOn(old, place, context)) return [];
-      if (documents.length === 0 && context.isFirst) old.refuse(`${place} is enabled, but allows no role or namespace`);
+      if (!isFeatureEnabled(old, path, context)) return [];
+      if (documents.length === 0 && context.isFirst) old.refuse(`${path} is enabled, but allows no role or namespace`);
       return documents;
     },
   },

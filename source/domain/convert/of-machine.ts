@@ -1,67 +1,81 @@
-import { isFields } from '../fields.ts';
-import { ofInstall } from './of-install.ts';
-import { type Content, formatFieldPath, type OldForm, type OldSection, valueIn } from './old-form.ts';
+import { isPlainObject } from '../fields.ts';
+import { installSubsystem } from './of-install.ts';
 import {
-  contentText,
-  document,
-  fieldsIn,
-  given,
-  group,
+  type DocumentContent,
+  formatFieldPath,
+  getValueAtPath,
+  type OldFormReader,
+  type OldFormSection,
+} from './old-form.ts';
+import {
+  buildDocument,
+  copyAllFields,
+  copyFields,
+  getContentString,
+  groupFields,
+  type MergedFilesLookup,
   type NewDocument,
-  type OtherFiles,
-  pemIn,
-  refuseSplit,
+  omitIfUnset,
+  readPem,
+  refuseSplitSetting,
   type Subsystem,
-  same,
 } from './subsystem.ts';
 
 /** Talos writes these files in /etc itself, so EtcFileConfig rejects them (types/runtime/etc_file.go). */
-const managed =
+const managedEtcFilePattern =
   /^(?:resolv\.conf|hosts|machine-id|extensions\.yaml|localtime|os-release|xattr\.conf|(?:apparmor(?:\.d)?|ca-certificates|cni|cri|iscsi|kubernetes|lvm|nvme|pki|selinux|ssl)(?:\/.*)?)$/;
-const runtimeSpec = 'machine.baseRuntimeSpecOverrides';
-const customization = '/etc/cri/conf.d/20-customization.part';
+const runtimeSpecPath = 'machine.baseRuntimeSpecOverrides';
+const criCustomizationFile = '/etc/cri/conf.d/20-customization.part';
 
-const isListed = (files: OtherFiles, place: string, field: string, value: unknown): boolean =>
+const hasListEntry = (files: MergedFilesLookup, place: string, field: string, value: unknown): boolean =>
   files
     .values(place)
     .flat()
-    .some((entry) => isFields(entry) && entry[field] === value);
+    .some((entry) => isPlainObject(entry) && entry[field] === value);
 
-function fileFor(old: OldForm, file: OldSection, earlier: OtherFiles): readonly NewDocument[] {
+function convertMachineFile(
+  old: OldFormReader,
+  file: OldFormSection,
+  earlier: MergedFilesLookup,
+): readonly NewDocument[] {
   const path = String(file.read('path') ?? '');
   const isWhole = ['create', 'overwrite', undefined].includes(file.read('op') as string | undefined);
   const contents = file.take('content');
-  if (isListed(earlier, 'machine.files', 'path', path)) refuseSplit(old, path);
-  if (isWhole && path === customization) {
+  if (hasListEntry(earlier, 'machine.files', 'path', path)) refuseSplitSetting(old, path);
+  if (isWhole && path === criCustomizationFile) {
     file.read('permissions');
     // The name "customization" is taken, because Talos uses it for the old-form file.
-    return document('CRICustomizationConfig', { content: contents }, 'custom');
+    return buildDocument('CRICustomizationConfig', { content: contents }, 'custom');
   }
   const name = path.replace(/^\/etc\//, '');
-  if (isWhole && name !== path && !managed.test(name)) {
-    const mode = given(file.take('permissions'));
+  if (isWhole && name !== path && !managedEtcFilePattern.test(name)) {
+    const mode = omitIfUnset(file.take('permissions'));
     if (!mode) old.refuse(`${path} has no permissions, so everybody could read it in the new form: set them first`);
-    return document('EtcFileConfig', { mode, contents }, name);
+    return buildDocument('EtcFileConfig', { mode, contents }, name);
   }
   old.refuse(`${formatFieldPath(file.path)} writes ${path}, which has no equivalent in the new form`);
   return [];
 }
 
-function mirrorFor(old: OldForm, mirror: OldSection, earlier: OtherFiles): readonly NewDocument[] {
+function convertRegistryMirror(
+  old: OldFormReader,
+  mirror: OldFormSection,
+  earlier: MergedFilesLookup,
+): readonly NewDocument[] {
   const name = String(mirror.path.at(-1));
   const overrides = mirror.read('overridePath');
   const overridePath = overrides === true ? true : undefined;
   // `overridePath` applies to the whole mirror in the old form, but to each endpoint in the new one.
   const differs = (mirrors: unknown): boolean => {
-    const other = isFields(mirrors) ? mirrors[name] : undefined;
-    return isFields(other) && (other.overridePath === true) !== (overrides === true);
+    const other = isPlainObject(mirrors) ? mirrors[name] : undefined;
+    return isPlainObject(other) && (other.overridePath === true) !== (overrides === true);
   };
-  if (earlier.values('machine.registries.mirrors').some(differs)) refuseSplit(old, formatFieldPath(mirror.path));
+  if (earlier.values('machine.registries.mirrors').some(differs)) refuseSplitSetting(old, formatFieldPath(mirror.path));
   const endpoints = mirror.in('endpoints').entries();
   if (overridePath && endpoints.length === 0) {
     old.refuse(`${formatFieldPath(mirror.path)}.overridePath is for endpoints in another file`);
   }
-  return document(
+  return buildDocument(
     'RegistryMirrorConfig',
     {
       ...(endpoints.length > 0 && {
@@ -73,31 +87,35 @@ function mirrorFor(old: OldForm, mirror: OldSection, earlier: OtherFiles): reado
   );
 }
 
-function registryFor(old: OldForm, registry: OldSection, earlier: OtherFiles): readonly NewDocument[] {
+function convertRegistryConfig(
+  old: OldFormReader,
+  registry: OldFormSection,
+  earlier: MergedFilesLookup,
+): readonly NewDocument[] {
   const name = String(registry.path.at(-1));
   const [auth, tls] = [registry.in('auth'), registry.in('tls')];
   const identity = tls.in('clientIdentity');
-  const hasTls = (all: unknown): boolean => isFields(all) && valueIn(all, [name, 'tls']) !== undefined;
+  const hasTls = (all: unknown): boolean => isPlainObject(all) && getValueAtPath(all, [name, 'tls']) !== undefined;
   if (tls.isPresent && earlier.values('machine.registries.config').some(hasTls))
-    refuseSplit(old, formatFieldPath(tls.path));
-  const login = group(same(auth, 'username', 'password', 'auth', 'identityToken'));
+    refuseSplitSetting(old, formatFieldPath(tls.path));
+  const login = groupFields(copyFields(auth, 'username', 'password', 'auth', 'identityToken'));
   if ([login?.username, login?.auth, login?.identityToken].filter(Boolean).length > 1) {
     old.refuse(`${formatFieldPath(auth.path)} has more than one of username, auth and identityToken: keep one`);
   }
-  const [cert, key] = [pemIn(old, identity, 'crt'), pemIn(old, identity, 'key')];
+  const [cert, key] = [readPem(old, identity, 'crt'), readPem(old, identity, 'key')];
   if (!cert !== !key) old.refuse(`${formatFieldPath(identity.path)} needs both crt and key`);
-  const security = group({
-    clientIdentity: group({ cert, key }),
-    ca: pemIn(old, tls, 'ca'),
+  const security = groupFields({
+    clientIdentity: groupFields({ cert, key }),
+    ca: readPem(old, tls, 'ca'),
     insecureSkipVerify: tls.take('insecureSkipVerify'),
   });
   return [
-    ...(login ? document('RegistryAuthConfig', login, name) : []),
-    ...(security ? document('RegistryTLSConfig', security, name) : []),
+    ...(login ? buildDocument('RegistryAuthConfig', login, name) : []),
+    ...(security ? buildDocument('RegistryTLSConfig', security, name) : []),
   ];
 }
 
-const ofEncryption: Subsystem = {
+const diskEncryptionSubsystem: Subsystem = {
   // The encryption keys have the same fields in both forms (types/block/volume_config.go).
   name: 'disk-encryption',
   takes: ['machine.systemDiskEncryption'],
@@ -111,20 +129,20 @@ const ofEncryption: Subsystem = {
       const disk = disks.in(field);
       if (disk.value === null) return [];
       const place = formatFieldPath(disk.path);
-      if (earlier.values(place).length > 0) refuseSplit(old, place);
-      const encryption = disk.in('provider').value ? disk.whole() : { ...fieldsIn(disk), provider: 'luks2' };
+      if (earlier.values(place).length > 0) refuseSplitSetting(old, place);
+      const encryption = disk.in('provider').value ? disk.whole() : { ...copyAllFields(disk), provider: 'luks2' };
       // Any document for EPHEMERAL makes Talos mount /var with nosuid and nodev, unless it says otherwise.
       const isNew = name === 'EPHEMERAL' && !has('VolumeConfig', name);
       if (isNew && others.has('VolumeConfig', name) && !earlier.has('VolumeConfig', name)) {
         old.refuse(`${place} belongs in the VolumeConfig EPHEMERAL of a later file: move it to that file first`);
       }
       const mount = isNew && !others.has('VolumeConfig', name) ? { secure: false } : undefined;
-      return document('VolumeConfig', { encryption, mount }, name);
+      return buildDocument('VolumeConfig', { encryption, mount }, name);
     });
   },
 };
 
-const ofModules: Subsystem = {
+const kernelModulesSubsystem: Subsystem = {
   name: 'kernel-modules',
   takes: ['machine.kernel.modules'],
   canCoexist: true,
@@ -133,42 +151,43 @@ const ofModules: Subsystem = {
       .at('machine.kernel.modules')
       .entries()
       .flatMap((module) => {
-        const name = contentText(module.take('name')) ?? '';
+        const name = getContentString(module.take('name')) ?? '';
         // The last entry replaces the parameters in the old form, and adds to them in the new one.
-        const hasParameters = (one: unknown): boolean => isFields(one) && one.name === name && Boolean(one.parameters);
+        const hasParameters = (one: unknown): boolean =>
+          isPlainObject(one) && one.name === name && Boolean(one.parameters);
         if (earlier.values('machine.kernel.modules').flat().some(hasParameters))
-          refuseSplit(old, `the kernel module ${name}`);
-        return document('KernelModuleConfig', same(module, 'parameters'), name);
+          refuseSplitSetting(old, `the kernel module ${name}`);
+        return buildDocument('KernelModuleConfig', copyFields(module, 'parameters'), name);
       }),
 };
 
 /** Builds the rule for a section that moves unchanged into one field of one document. */
-const moved = (
+const createVerbatimSubsystem = (
   name: string,
   place: string,
   kind: string,
   field: string,
-  more: Pick<Subsystem, 'canCoexist'> = {},
+  options: Pick<Subsystem, 'canCoexist'> = {},
 ): Subsystem => ({
   name,
   takes: [place],
-  ...more,
-  makes: (old) => document(kind, { [field]: old.at(place).whole() as Content | undefined }),
+  ...options,
+  makes: (old) => buildDocument(kind, { [field]: old.at(place).whole() as DocumentContent | undefined }),
 });
 
 /** These rules cover the operating system except its network (types/runtime, types/cri and types/block). */
-export const ofMachine: readonly Subsystem[] = [
-  moved('sysctls', 'machine.sysctls', 'SysctlConfig', 'params', { canCoexist: true }),
-  moved('sysfs', 'machine.sysfs', 'SysfsConfig', 'params', { canCoexist: true }),
-  ofModules,
-  moved('udev', 'machine.udev.rules', 'UdevRulesConfig', 'rules'),
-  moved('environment', 'machine.env', 'EnvironmentConfig', 'variables', { canCoexist: true }),
+export const machineSubsystems: readonly Subsystem[] = [
+  createVerbatimSubsystem('sysctls', 'machine.sysctls', 'SysctlConfig', 'params', { canCoexist: true }),
+  createVerbatimSubsystem('sysfs', 'machine.sysfs', 'SysfsConfig', 'params', { canCoexist: true }),
+  kernelModulesSubsystem,
+  createVerbatimSubsystem('udev', 'machine.udev.rules', 'UdevRulesConfig', 'rules'),
+  createVerbatimSubsystem('environment', 'machine.env', 'EnvironmentConfig', 'variables', { canCoexist: true }),
   {
     name: 'runtime-spec',
-    takes: [runtimeSpec],
+    takes: [runtimeSpecPath],
     makes(old, { earlier }) {
-      if (earlier.values(runtimeSpec).length > 0) refuseSplit(old, runtimeSpec);
-      return document('CRIBaseRuntimeSpecConfig', { overrides: old.at(runtimeSpec).whole() });
+      if (earlier.values(runtimeSpecPath).length > 0) refuseSplitSetting(old, runtimeSpecPath);
+      return buildDocument('CRIBaseRuntimeSpecConfig', { overrides: old.at(runtimeSpecPath).whole() });
     },
   },
   {
@@ -179,7 +198,7 @@ export const ofMachine: readonly Subsystem[] = [
       old
         .at('machine.files')
         .entries()
-        .flatMap((file) => fileFor(old, file, earlier)),
+        .flatMap((file) => convertMachineFile(old, file, earlier)),
   },
   {
     // A registry document overrides the old form (types/cri/registry_*.go).
@@ -189,21 +208,21 @@ export const ofMachine: readonly Subsystem[] = [
       ...old
         .at('machine.registries.mirrors')
         .entries()
-        .flatMap((mirror) => mirrorFor(old, mirror, earlier)),
+        .flatMap((mirror) => convertRegistryMirror(old, mirror, earlier)),
       ...old
         .at('machine.registries.config')
         .entries()
-        .flatMap((registry) => registryFor(old, registry, earlier)),
+        .flatMap((registry) => convertRegistryConfig(old, registry, earlier)),
     ],
   },
-  ofEncryption,
-  ofInstall,
+  diskEncryptionSubsystem,
+  installSubsystem,
   {
     name: 'image-cache',
     takes: ['machine.features.imageCache'],
     makes: (old) =>
-      document('ImageCacheConfig', {
-        local: group({ enabled: old.at('machine.features.imageCache').take('localEnabled') }),
+      buildDocument('ImageCacheConfig', {
+        local: groupFields({ enabled: old.at('machine.features.imageCache').take('localEnabled') }),
       }),
   },
 ];

@@ -1,13 +1,13 @@
-import { isFields } from '../fields.ts';
-import { formatFieldPath, type OldForm } from './old-form.ts';
+import { isPlainObject } from '../fields.ts';
+import { formatFieldPath, type OldFormReader } from './old-form.ts';
 import {
-  type Context,
-  contentText,
-  document,
-  given,
-  isDocumentName,
+  buildDocument,
+  type ConversionContext,
+  getContentString,
+  isValidDocumentName,
   type NewDocument,
-  refuseSplit,
+  omitIfUnset,
+  refuseSplitSetting,
   type Subsystem,
 } from './subsystem.ts';
 
@@ -16,10 +16,10 @@ const [extra, headers, inline] = [
   'cluster.extraManifestHeaders',
   'cluster.inlineManifests',
 ] as const;
-const cni = 'cluster.network.cni.urls';
+const cniUrlsPath = 'cluster.network.cni.urls';
 
 /** Returns the URL's file name without the characters that are invalid in a document name. */
-const nameFor = (url: unknown): string =>
+const urlToManifestName = (url: unknown): string =>
   (String(url).split(/[?#]/, 1)[0] ?? '')
     .replace(/\/+$/, '')
     .replace(/^.*\//, '')
@@ -30,14 +30,14 @@ const nameFor = (url: unknown): string =>
     .replace(/^custom-cni/, 'extra-$&') || 'manifest';
 
 /** Talos keeps one manifest for each name, whether it is inline or downloaded (controllers/k8s/extra_manifest.go). */
-function externalFor(
-  old: OldForm,
-  context: Context,
-  place: string,
-  wanted: (url: unknown) => string,
+function convertManifestUrls(
+  old: OldFormReader,
+  context: ConversionContext,
+  path: string,
+  getBaseName: (url: unknown) => string,
 ): readonly NewDocument[] {
   const { earlier, others, has } = context;
-  const inlined = [old.at(inline).value, ...others.values(inline)].flat().filter(isFields);
+  const inlined = [old.at(inline).value, ...others.values(inline)].flat().filter(isPlainObject);
   const used = new Set(inlined.map(({ name }) => name));
   const isTaken = (name: string): boolean =>
     used.has(name) ||
@@ -45,46 +45,49 @@ function externalFor(
       (kind) => has(kind, name) || others.has(kind, name),
     );
   function freeName(url: unknown): string {
-    let name = wanted(url);
-    for (let count = 2; isTaken(name); count += 1) name = `${wanted(url)}-${count}`;
+    let name = getBaseName(url);
+    for (let count = 2; isTaken(name); count += 1) name = `${getBaseName(url)}-${count}`;
     used.add(name);
     return name;
   }
-  for (const url of earlier.values(place).flat()) freeName(url);
+  for (const url of earlier.values(path).flat()) freeName(url);
   const urls = old
-    .at(place)
+    .at(path)
     .entries()
     .map((entry) => entry.whole());
   // The old form sends its headers with every download, whichever file sets them.
-  if (urls.length > 0 && others.values(headers).some((one) => isFields(one) && Object.keys(one).length > 0)) {
-    refuseSplit(old, `${place} with ${headers}`);
+  if (urls.length > 0 && others.values(headers).some((one) => isPlainObject(one) && Object.keys(one).length > 0)) {
+    refuseSplitSetting(old, `${path} with ${headers}`);
   }
-  const own = given(old.at(headers).whole());
-  return urls.flatMap((url) => document('KubeExternalManifestConfig', { url, headers: own }, freeName(url?.value)));
+  const own = omitIfUnset(old.at(headers).whole());
+  return urls.flatMap((url) =>
+    buildDocument('KubeExternalManifestConfig', { url, headers: own }, freeName(url?.value)),
+  );
 }
 
-export const cniManifests = (old: OldForm, context: Context): readonly NewDocument[] =>
-  externalFor(old, context, cni, () => 'custom-cni');
+export const convertCniManifests = (old: OldFormReader, context: ConversionContext): readonly NewDocument[] =>
+  convertManifestUrls(old, context, cniUrlsPath, () => 'custom-cni');
 
-export const ofManifests: Subsystem = {
+export const manifestsSubsystem: Subsystem = {
   name: 'manifests',
   takes: [extra, headers, inline],
   canCoexist: true,
   // The network plugin may stay in the old form, and then still needs the headers.
-  keeps: (old, { others }) => ([old.at(cni).value ?? [], ...others.values(cni)].flat().length > 0 ? [headers] : []),
+  keeps: (old, { others }) =>
+    [old.at(cniUrlsPath).value ?? [], ...others.values(cniUrlsPath)].flat().length > 0 ? [headers] : [],
   makes(old, context) {
-    if (given(old.at(headers).whole()) && context.others.values(extra).flat().length > 0) {
-      refuseSplit(old, `${extra} with ${headers}`);
+    if (omitIfUnset(old.at(headers).whole()) && context.others.values(extra).flat().length > 0) {
+      refuseSplitSetting(old, `${extra} with ${headers}`);
     }
     const inlined = old
       .at(inline)
       .entries()
       .flatMap((one) => {
-        const name = contentText(one.take('name')) ?? '';
-        if (!isDocumentName(name))
+        const name = getContentString(one.take('name')) ?? '';
+        if (!isValidDocumentName(name))
           old.refuse(`${formatFieldPath(one.path)} needs a name of lower-case letters, digits, dots and hyphens`);
-        return document('KubeInlineManifestConfig', { manifest: one.take('contents') }, name);
+        return buildDocument('KubeInlineManifestConfig', { manifest: one.take('contents') }, name);
       });
-    return [...externalFor(old, context, extra, nameFor), ...inlined];
+    return [...convertManifestUrls(old, context, extra, urlToManifestName), ...inlined];
   },
 };

@@ -1,33 +1,41 @@
-import { ofInterfaces } from './of-interfaces.ts';
+import { interfacesSubsystem } from './of-interfaces.ts';
 import { formatFieldPath } from './old-form.ts';
-import { document, enabledBy, given, group, refuseSplit, type Subsystem, same } from './subsystem.ts';
+import {
+  buildDocument,
+  copyFields,
+  groupFields,
+  omitIfUnset,
+  readEnabledFlag,
+  refuseSplitSetting,
+  type Subsystem,
+} from './subsystem.ts';
 
-const network = 'machine.network';
+const networkPath = 'machine.network';
 
 /** These rules follow types/network in the Talos source. */
-export const ofNetwork: readonly Subsystem[] = [
+export const networkSubsystems: readonly Subsystem[] = [
   {
     name: 'hostname',
-    takes: [`${network}.hostname`, 'machine.features.stableHostname'],
+    takes: [`${networkPath}.hostname`, 'machine.features.stableHostname'],
     makes(old, { isFirst, earlier }) {
-      const hostname = given(old.at(network).take('hostname'));
+      const hostname = omitIfUnset(old.at(networkPath).take('hostname'));
       const isStable = old.at('machine.features').read('stableHostname');
       // Another file may enable the automatic host name, which conflicts with a static one.
-      if (hostname) return document('HostnameConfig', { hostname, ...(!isFirst && { auto: 'off' }) });
+      if (hostname) return buildDocument('HostnameConfig', { hostname, ...(!isFirst && { auto: 'off' }) });
       if (isStable === false) old.refuse('machine.features.stableHostname: false has no equivalent in the new form');
-      if (earlier.values(`${network}.hostname`).some(Boolean)) refuseSplit(old, 'the hostname');
-      return isStable === true ? document('HostnameConfig', { auto: 'stable' }) : [];
+      if (earlier.values(`${networkPath}.hostname`).some(Boolean)) refuseSplitSetting(old, 'the hostname');
+      return isStable === true ? buildDocument('HostnameConfig', { auto: 'stable' }) : [];
     },
   },
   {
     name: 'resolver',
-    takes: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `${network}.${name}`),
+    takes: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `${networkPath}.${name}`),
     makes(old) {
-      const section = old.at(network);
+      const section = old.at(networkPath);
       const servers = section.in('nameservers').entries();
-      return document('ResolverConfig', {
+      return buildDocument('ResolverConfig', {
         ...(servers.length > 0 && { nameservers: servers.map((one) => ({ address: one.whole() })) }),
-        searchDomains: group({
+        searchDomains: groupFields({
           domains: section.take('searchDomains'),
           disableDefault: section.take('disableSearchDomain'),
         }),
@@ -40,35 +48,35 @@ export const ofNetwork: readonly Subsystem[] = [
     takes: ['machine.features.hostDNS'],
     since: '1.14',
     makes: (old) =>
-      document('ResolverConfig', {
-        hostDNS: group(
-          same(old.at('machine.features.hostDNS'), 'enabled', 'forwardKubeDNSToHost', 'resolveMemberNames'),
+      buildDocument('ResolverConfig', {
+        hostDNS: groupFields(
+          copyFields(old.at('machine.features.hostDNS'), 'enabled', 'forwardKubeDNSToHost', 'resolveMemberNames'),
         ),
       }),
   },
   {
     name: 'hosts',
-    takes: [`${network}.extraHostEntries`],
+    takes: [`${networkPath}.extraHostEntries`],
     canCoexist: true,
     makes: (old) =>
       old
-        .at(`${network}.extraHostEntries`)
+        .at(`${networkPath}.extraHostEntries`)
         .entries()
         .flatMap((host) => {
           if (host.in('aliases').entries().length === 0) old.refuse(`${formatFieldPath(host.path)} has no aliases`);
-          return document('StaticHostConfig', { hostnames: host.take('aliases') }, String(host.read('ip') ?? ''));
+          return buildDocument('StaticHostConfig', { hostnames: host.take('aliases') }, String(host.read('ip') ?? ''));
         }),
   },
   {
     name: 'kubespan',
-    takes: [`${network}.kubespan`],
+    takes: [`${networkPath}.kubespan`],
     makes(old, { earlier }) {
-      const mtu = `${network}.kubespan.mtu`;
-      if (old.at(mtu).value === 0 && earlier.values(mtu).length > 0) refuseSplit(old, mtu);
-      return document(
+      const mtu = `${networkPath}.kubespan.mtu`;
+      if (old.at(mtu).value === 0 && earlier.values(mtu).length > 0) refuseSplitSetting(old, mtu);
+      return buildDocument(
         'KubeSpanConfig',
-        same(
-          old.at(`${network}.kubespan`),
+        copyFields(
+          old.at(`${networkPath}.kubespan`),
           'enabled',
           'advertiseKubernetesNetworks',
           'allowDownPeerBypass',
@@ -84,12 +92,12 @@ export const ofNetwork: readonly Subsystem[] = [
     takes: ['machine.time'],
     makes(old) {
       const time = old.at('machine.time');
-      return document('TimeSyncConfig', {
-        enabled: enabledBy(time),
+      return buildDocument('TimeSyncConfig', {
+        enabled: readEnabledFlag(time),
         bootTimeout: time.take('bootTimeout'),
-        ntp: group({ servers: time.take('servers') }),
+        ntp: groupFields({ servers: time.take('servers') }),
       });
     },
   },
-  ofInterfaces,
+  interfacesSubsystem,
 ];

@@ -1,7 +1,7 @@
-import { ofControlPlane } from './of-control-plane.ts';
-import { ofKubernetes } from './of-kubernetes.ts';
-import { ofMachine } from './of-machine.ts';
-import { ofNetwork } from './of-network.ts';
+import { controlPlaneSubsystems } from './of-control-plane.ts';
+import { kubernetesSubsystems } from './of-kubernetes.ts';
+import { machineSubsystems } from './of-machine.ts';
+import { networkSubsystems } from './of-network.ts';
 import type { Subsystem } from './subsystem.ts';
 
 /**
@@ -9,15 +9,20 @@ import type { Subsystem } from './subsystem.ts';
  * rules were checked against Talos 1.14.0-rc.1. Source paths in their comments are relative to pkg/machinery/config,
  * internal/app/machined/pkg or cmd.
  */
-export const subsystems: readonly Subsystem[] = [...ofNetwork, ...ofMachine, ...ofKubernetes, ...ofControlPlane];
+export const convertibleSubsystems: readonly Subsystem[] = [
+  ...networkSubsystems,
+  ...machineSubsystems,
+  ...kubernetesSubsystems,
+  ...controlPlaneSubsystems,
+];
 
-const apiServer = ['cluster.apiServer', 'cluster.controlPlane.localAPIServerPort'];
+const apiServerPaths = ['cluster.apiServer', 'cluster.controlPlane.localAPIServerPort'];
 
 /**
  * If a document and one of these old-form paths are both present, Talos either rejects the configuration
  * (V1Alpha1ConflictValidate of each type) or ignores the old setting (container/container.go).
  */
-export const excludedBy: Readonly<Record<string, readonly string[]>> = {
+export const conflictingPathsByKind: Readonly<Record<string, readonly string[]>> = {
   HostnameConfig: ['machine.network.hostname', 'machine.features.stableHostname'],
   ResolverConfig: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `machine.network.${name}`),
   KubeSpanConfig: ['machine.network.kubespan'],
@@ -28,7 +33,7 @@ export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   ImageCacheConfig: ['machine.features.imageCache'],
   KubeletConfig: ['machine.kubelet'],
   KubeCredentialProviderConfig: ['machine.kubelet'],
-  KubeNodeConfig: subsystems.find(({ name }) => name === 'node')?.takes ?? [],
+  KubeNodeConfig: convertibleSubsystems.find(({ name }) => name === 'node')?.takes ?? [],
   KubePrismConfig: ['machine.features.kubePrism'],
   KubeTalosAPIAccessConfig: ['machine.features.kubernetesTalosAPIAccess'],
   // The old discovery settings only accept the old identity.
@@ -46,11 +51,11 @@ export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   KubeAPIServerCAConfig: ['cluster.ca', 'cluster.acceptedCAs'],
   KubeAggregatorCAConfig: ['cluster.aggregatorCA'],
   KubeServiceAccountConfig: ['cluster.serviceAccount'],
-  KubeAPIServerConfig: apiServer,
-  KubeAdmissionControlConfig: apiServer,
-  KubeAuditPolicyConfig: apiServer,
-  KubeAuthenticationConfig: apiServer,
-  KubeAuthorizerConfig: apiServer,
+  KubeAPIServerConfig: apiServerPaths,
+  KubeAdmissionControlConfig: apiServerPaths,
+  KubeAuditPolicyConfig: apiServerPaths,
+  KubeAuthenticationConfig: apiServerPaths,
+  KubeAuthorizerConfig: apiServerPaths,
   KubeControllerManagerConfig: ['cluster.controllerManager', 'machine.controlPlane.controllerManager'],
   KubeSchedulerConfig: ['cluster.scheduler', 'machine.controlPlane.scheduler'],
   KubeProxyConfig: ['cluster.proxy'],
@@ -59,7 +64,7 @@ export const excludedBy: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Talos rejects a document without these fields, although the old form often has defaults for them. */
-export const neededBy: Readonly<Record<string, readonly string[]>> = {
+export const requiredFieldsByKind: Readonly<Record<string, readonly string[]>> = {
   UnattendedInstallConfig: ['provisioning.diskSelector.match'],
   KubeletConfig: ['image'],
   DiscoveryIdentityConfig: ['clusterID', 'clusterSecret'],

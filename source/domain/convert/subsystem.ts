@@ -1,5 +1,11 @@
-import { isFields } from '../fields.ts';
-import { type Content, formatFieldPath, Moved, type OldForm, type OldSection } from './old-form.ts';
+import { isPlainObject } from '../fields.ts';
+import {
+  type DocumentContent,
+  formatFieldPath,
+  MovedValue,
+  type OldFormReader,
+  type OldFormSection,
+} from './old-form.ts';
 
 export type ConvertedRole = 'controlplane' | 'worker';
 
@@ -8,17 +14,17 @@ export interface NewDocument {
   readonly kind: string;
   /** This is null for kinds that occur only once. */
   readonly name: string | null;
-  readonly content: Readonly<Record<string, Content | undefined>>;
+  readonly content: Readonly<Record<string, DocumentContent | undefined>>;
 }
 
 /** Gives access to the files that are merged with the file being converted, for any machine. */
-export interface OtherFiles {
+export interface MergedFilesLookup {
   /** Returns the files' values at an old-form path, in merge order. */
   values(place: string): readonly unknown[];
   has(kind: string, name?: string): boolean;
 }
 
-export interface Context {
+export interface ConversionContext {
   /** The role of the machines that use the file, or null if both roles use it. */
   readonly role: ConvertedRole | null;
   /** This is true if all of those machines boot with systemd-boot, and null if one did not report it. */
@@ -30,9 +36,9 @@ export interface Context {
   readonly isFirst: boolean;
   /** The cluster endpoint, if the file sets it. */
   readonly endpoint: string | null;
-  readonly earlier: OtherFiles;
+  readonly earlier: MergedFilesLookup;
   /** This covers both the earlier and the later files. */
-  readonly others: OtherFiles;
+  readonly others: MergedFilesLookup;
   /** Checks whether the file being converted already has this document. */
   has(kind: string, name?: string): boolean;
 }
@@ -51,66 +57,70 @@ export interface Subsystem {
   /** Describes how behaviour would change. If set, the subsystem is converted only when the user names it. */
   readonly onRequest?: string;
   /** Returns the paths that are copied but not removed, because another subsystem also uses them. */
-  keeps?(old: OldForm, context: Context): readonly string[];
-  makes(old: OldForm, context: Context): readonly NewDocument[];
+  keeps?(old: OldFormReader, context: ConversionContext): readonly string[];
+  makes(old: OldFormReader, context: ConversionContext): readonly NewDocument[];
 }
 
-type Fields = Readonly<Record<string, Content | undefined>>;
+type DocumentFields = Readonly<Record<string, DocumentContent | undefined>>;
 
 /** Returns a list with the document, or an empty list if it would have no name and no fields. */
-export function document(kind: string, content: Fields, name: string | null = null): readonly NewDocument[] {
+export function buildDocument(
+  kind: string,
+  content: DocumentFields,
+  name: string | null = null,
+): readonly NewDocument[] {
   const isEmpty = name === null && Object.values(content).every((value) => value === undefined);
   return isEmpty ? [] : [{ kind, name, content }];
 }
 
 /** Returns the fields, or undefined if none of them is set. */
-export const group = (content: Fields): Fields | undefined =>
+export const groupFields = (content: DocumentFields): DocumentFields | undefined =>
   Object.values(content).every((value) => value === undefined) ? undefined : content;
 
 /** The old form treats "", 0 and {} as unset, but the new form often takes them literally or rejects them. */
-export function given(field: Moved | undefined): Moved | undefined {
+export function omitIfUnset(field: MovedValue | undefined): MovedValue | undefined {
   const value = field?.value;
-  return value === '' || value === 0 || (isFields(value) && Object.keys(value).length === 0) ? undefined : field;
+  return value === '' || value === 0 || (isPlainObject(value) && Object.keys(value).length === 0) ? undefined : field;
 }
 
 /** Refuses a setting that is split across files, which Talos would merge differently in the new form. */
-export function refuseSplit(old: OldForm, what: string): void {
+export function refuseSplitSetting(old: OldFormReader, setting: string): void {
   old.refuse(
-    `${what} is spread over several files, which Talos would merge differently in the new form: put it in one file`,
+    `${setting} is spread over several files, which Talos would merge differently in the new form: put it in one file`,
   );
 }
 
 /** In the new form, a feature is on if its document exists, so only the first file with it can omit the document. */
-export function isSwitchedOn(old: OldForm, place: string, { isFirst, others }: Context): boolean {
+export function isFeatureEnabled(old: OldFormReader, place: string, { isFirst, others }: ConversionContext): boolean {
   const isOn = old.at(place).read('enabled') === true;
   if (!isOn && !isFirst) old.refuse(`${place} does not say that it is enabled`);
-  else if (!isOn && others.values(place).length > 0) refuseSplit(old, place);
+  else if (!isOn && others.values(place).length > 0) refuseSplitSetting(old, place);
   return isOn;
 }
 
 /** Copies fields that have the same name in both forms. */
-export const same = (section: OldSection, ...names: readonly string[]): Fields =>
-  Object.fromEntries(names.map((name) => [name, given(section.take(name))]));
+export const copyFields = (section: OldFormSection, ...names: readonly string[]): DocumentFields =>
+  Object.fromEntries(names.map((name) => [name, omitIfUnset(section.take(name))]));
 
 /** "disabled" in the old form is "enabled" in the new one. */
-export function enabledBy(section: OldSection): boolean | undefined {
+export function readEnabledFlag(section: OldFormSection): boolean | undefined {
   const disabled = section.read('disabled');
   return disabled === undefined ? undefined : disabled !== true;
 }
 
 /** Copies each entry of a map as written. Returns undefined if there are none. */
-export function fieldsIn(section: OldSection): Fields | undefined {
+export function copyAllFields(section: OldFormSection): DocumentFields | undefined {
   const entries = section.entries().map(({ path }) => String(path.at(-1)));
   return entries.length === 0 ? undefined : Object.fromEntries(entries.map((name) => [name, section.take(name)]));
 }
 
 /** Manifests and static pods need a DNS name in the new form. */
-export const isDocumentName = (name: string): boolean =>
+export const isValidDocumentName = (name: string): boolean =>
   name.split('.').every((part) => /^[a-z\d](?:[a-z\d-]*[a-z\d])?$/.test(part));
 
-const pemStart = '-----BEGIN';
+const pemHeaderPrefix = '-----BEGIN';
 
-function decoded(text: string): string {
+function decodeBase64(text: string): string {
   try {
     return atob(text.replace(/\s/g, ''));
   } catch {
@@ -119,16 +129,16 @@ function decoded(text: string): string {
 }
 
 /** Keys and certificates are base64 in the old form, and plain PEM in the new one. */
-export function pemIn(old: OldForm, section: OldSection, name: string): string | undefined {
+export function readPem(old: OldFormReader, section: OldFormSection, name: string): string | undefined {
   const value = section.read(name);
   if (typeof value !== 'string' || value === '') return undefined;
-  const text = value.includes(pemStart) ? value : decoded(value);
-  if (text.includes(pemStart)) return text;
+  const text = value.includes(pemHeaderPrefix) ? value : decodeBase64(value);
+  if (text.includes(pemHeaderPrefix)) return text;
   old.refuse(`${formatFieldPath([...section.path, name])} is not readable here, and the new form needs it as PEM`);
   return undefined;
 }
 
-export const contentText = (value: Content | undefined): string | null => {
-  const plain = value instanceof Moved ? value.value : value;
+export const getContentString = (value: DocumentContent | undefined): string | null => {
+  const plain = value instanceof MovedValue ? value.value : value;
   return typeof plain === 'string' && plain !== '' ? plain : null;
 };

@@ -1,14 +1,14 @@
 import { getMinorVersion } from '../minors.ts';
-import { findRelease, isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
+import { findLatestStablePatch, findRelease, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
-import { defaultExtensions } from './extensions.ts';
+import { getDefaultExtensions } from './extensions.ts';
 import {
   type BareMachine,
-  freeName,
-  installDisks,
-  type KnownNames,
-  type NamedPatch,
+  findFreeHostname,
+  listInstallDisks,
+  type MachinePatchFile,
   proposeHostnames,
+  type UsedHostnames,
 } from './machine.ts';
 
 export type MachineRole = 'controlplane' | 'worker';
@@ -42,7 +42,7 @@ export interface SharedSettings {
   readonly lost: readonly string[];
 }
 
-export interface JoinedCluster {
+export interface ClusterToJoin {
   readonly name: string;
   /** An example is "https://192.168.1.101:6443". */
   readonly endpoint: string;
@@ -87,48 +87,56 @@ export interface DeployChoices {
 const maxControlPlanes = 3;
 
 /** The oldest version matters because every machine must understand its configuration. */
-export function bootedVersion(machines: readonly BareMachine[]): string | null {
+export function getOldestBootedVersion(machines: readonly BareMachine[]): string | null {
   const versions = machines.flatMap(({ talos }) => talos ?? []).sort(compareVersions);
   return versions[0] ?? null;
 }
 
 /** Prefers the latest patch release of the minor version that the machines were booted from. */
-function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable): string {
-  const booted = bootedVersion(machines);
+function getDefaultTalosVersion(machines: readonly BareMachine[], releases: ReleaseTable): string {
+  const booted = getOldestBootedVersion(machines);
   if (booted === null)
-    return releases.releases.flatMap(({ minor }) => latestStable(releases, minor) ?? []).at(-1) ?? '';
-  const patch = latestStable(releases, getMinorVersion(booted) ?? '');
+    return releases.releases.flatMap(({ minor }) => findLatestStablePatch(releases, minor) ?? []).at(-1) ?? '';
+  const patch = findLatestStablePatch(releases, getMinorVersion(booted) ?? '');
   return patch !== null && (compareVersions(patch, booted) > 0 || isWithdrawn(releases, booted)) ? patch : booted;
 }
 
-export const defaultKubernetes = (talos: string, releases: ReleaseTable): string =>
+export const getDefaultKubernetes = (talos: string, releases: ReleaseTable): string =>
   findRelease(releases, talos)?.kubernetes ?? '';
 
 /** One control plane is better than two, because either of two would stop the cluster by failing. */
 const getControlPlaneCount = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
 
-function machineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
+function buildMachineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
   return {
     address: machine.address,
     role,
     hostname,
-    disk: installDisks(machine)[0]?.id ?? null,
+    disk: listInstallDisks(machine)[0]?.id ?? null,
     network: 'dhcp',
-    extensions: defaultExtensions(machine),
+    extensions: getDefaultExtensions(machine),
   };
 }
 
 /** @param count - the number of machines that become control planes */
-function machinesWith(machines: readonly BareMachine[], count: number, names: KnownNames): readonly MachineChoices[] {
+function assignRolesAndNames(
+  machines: readonly BareMachine[],
+  count: number,
+  names: UsedHostnames,
+): readonly MachineChoices[] {
   const getNameParts = (index: number): readonly [string, number] =>
-    index < count ? [prefixes.controlplane, index + 1] : [prefixes.worker, index + 1 - count];
+    index < count ? [hostnamePrefixByRole.controlplane, index + 1] : [hostnamePrefixByRole.worker, index + 1 - count];
   const hostnames = proposeHostnames(machines, getNameParts, names);
   return machines.map((machine, index) =>
-    machineDefaults(machine, index < count ? 'controlplane' : 'worker', hostnames[index] ?? ''),
+    buildMachineDefaults(machine, index < count ? 'controlplane' : 'worker', hostnames[index] ?? ''),
   );
 }
 
-function joining(machines: readonly BareMachine[], running: JoinedCluster, names: KnownNames): DeployChoices {
+function buildJoinChoices(
+  machines: readonly BareMachine[],
+  running: ClusterToJoin,
+  names: UsedHostnames,
+): DeployChoices {
   const { name, contract, talos, kubernetes, controlPlanes } = running;
   const virtualAddress = running.shared?.virtualAddress ?? null;
   const isVirtual = virtualAddress !== null;
@@ -143,7 +151,7 @@ function joining(machines: readonly BareMachine[], running: JoinedCluster, names
     : Math.max(maxControlPlanes - controlPlanes, controlPlanes % 2 === 0 ? 1 : 0);
   return {
     cluster: { ...cluster, joins: true },
-    machines: machinesWith(machines, machines.length >= lacking ? lacking : 0, names),
+    machines: assignRolesAndNames(machines, machines.length >= lacking ? lacking : 0, names),
   };
 }
 
@@ -151,15 +159,15 @@ function joining(machines: readonly BareMachine[], running: JoinedCluster, names
  * Returns choices that work without any edits.
  * @param running - the cluster that the machines join, or null for a new cluster
  */
-export function defaultChoices(
+export function buildDefaultChoices(
   machines: readonly BareMachine[],
   releases: ReleaseTable,
-  running: JoinedCluster | null = null,
-  patches: readonly NamedPatch[] = [],
+  running: ClusterToJoin | null = null,
+  patches: readonly MachinePatchFile[] = [],
 ): DeployChoices {
-  if (running) return joining(machines, running, { nodes: running.nodes, patches });
+  if (running) return buildJoinChoices(machines, running, { nodes: running.nodes, patches });
   const count = getControlPlaneCount(machines.length);
-  const talos = defaultTalos(machines, releases);
+  const talos = getDefaultTalosVersion(machines, releases);
   return {
     cluster: {
       joins: false,
@@ -167,40 +175,42 @@ export function defaultChoices(
       endpoint: null,
       isVirtual: false,
       talos,
-      kubernetes: defaultKubernetes(talos, releases),
+      kubernetes: getDefaultKubernetes(talos, releases),
       contract: talos,
       schedules: machines.length <= count,
     },
-    machines: machinesWith(machines, count, { nodes: [], patches }),
+    machines: assignRolesAndNames(machines, count, { nodes: [], patches }),
   };
 }
 
-const prefixes: Readonly<Record<MachineRole, string>> = { controlplane: 'control', worker: 'worker' };
+const hostnamePrefixByRole: Readonly<Record<MachineRole, string>> = { controlplane: 'control', worker: 'worker' };
 
 /** Switches a machine's role. A numbered host name such as "worker-1" is changed to match. */
 export function withOtherRole(
   choices: DeployChoices,
   choice: MachineChoices,
-  { nodes, patches }: KnownNames,
+  { nodes, patches }: UsedHostnames,
 ): DeployChoices {
   const role = choice.role === 'worker' ? 'controlplane' : 'worker';
   const written = patches.map(({ name }) => name);
   const taken = new Set([...nodes, ...written, ...choices.machines.map(({ hostname }) => hostname)]);
-  const isNumbered = new RegExp(`^${prefixes[choice.role]}-\\d+$`).test(choice.hostname);
+  const isNumbered = new RegExp(`^${hostnamePrefixByRole[choice.role]}-\\d+$`).test(choice.hostname);
   const hostname =
-    isNumbered && !written.includes(choice.hostname) ? freeName([prefixes[role], 1], taken) : choice.hostname;
+    isNumbered && !written.includes(choice.hostname)
+      ? findFreeHostname([hostnamePrefixByRole[role], 1], taken)
+      : choice.hostname;
   const changed = { ...choice, role, hostname } as const;
   return { ...choices, machines: choices.machines.map((one) => (one === choice ? changed : one)) };
 }
 
-export const controlPlanes = ({ machines }: DeployChoices): readonly MachineChoices[] =>
+export const listChosenControlPlanes = ({ machines }: DeployChoices): readonly MachineChoices[] =>
   machines.filter(({ role }) => role === 'controlplane');
 
-export const endpointHost = (choices: DeployChoices): string =>
-  choices.cluster.endpoint ?? controlPlanes(choices)[0]?.address ?? '';
+export const getChosenEndpointHost = (choices: DeployChoices): string =>
+  choices.cluster.endpoint ?? listChosenControlPlanes(choices)[0]?.address ?? '';
 
-export const endpointUrl = (choices: DeployChoices): string => {
-  const host = endpointHost(choices);
+export const getChosenEndpointUrl = (choices: DeployChoices): string => {
+  const host = getChosenEndpointHost(choices);
   return `https://${host.includes(':') ? `[${host}]` : host}:6443`;
 };
 
@@ -227,7 +237,7 @@ export interface PreparedMachine {
  *
  * @param joins - whether the cluster of this folder is running already
  */
-export function preparedChoices(
+export function buildPreparedChoices(
   machines: readonly BareMachine[],
   prepared: readonly PreparedMachine[],
   joins: boolean,

@@ -1,7 +1,7 @@
 import type { BareMachine, BootedImage } from './machine.ts';
 
 /** An official extension, and the hardware that needs it. */
-interface Rule {
+interface ExtensionRule {
   readonly extension: string;
   readonly reason: string;
   /** The only architecture that the extension exists for, or null if it exists for all. */
@@ -9,119 +9,120 @@ interface Rule {
   isFor(machine: BareMachine): boolean;
 }
 
-const hasProcessor =
+const matchProcessor =
   (maker: RegExp) =>
   ({ processors }: BareMachine): boolean =>
     processors.some(({ product }) => product !== null && maker.test(product));
 
-const hasCard =
+const matchPciCard =
   (kind: RegExp, vendor: RegExp) =>
   ({ cards }: BareMachine): boolean =>
     cards.some((card) => kind.test(card.kind) && vendor.test(`${card.vendor} ${card.product}`));
 
-const graphics = /display|vga|3d/i;
-const amd = /\bAMD\b|Advanced Micro Devices|\bATI\b|Radeon/i;
+const graphicsCardPattern = /display|vga|3d/i;
+const amdVendorPattern = /\bAMD\b|Advanced Micro Devices|\bATI\b|Radeon/i;
 
-const isMadeBy =
+const matchManufacturer =
   (maker: RegExp) =>
   ({ system }: BareMachine): boolean =>
     system !== null && maker.test(`${system.manufacturer ?? ''} ${system.product ?? ''}`);
 
 /** These extensions come from siderolabs/extensions. Microcode and graphics exist for amd64 only. */
-const rules: readonly Rule[] = [
+const extensionRules: readonly ExtensionRule[] = [
   {
     extension: 'siderolabs/amd-ucode',
     reason: 'AMD processor',
     architecture: 'amd64',
-    isFor: hasProcessor(/\bAMD\b/i),
+    isFor: matchProcessor(/\bAMD\b/i),
   },
   {
     extension: 'siderolabs/amdgpu',
     reason: 'AMD graphics',
     architecture: 'amd64',
-    isFor: hasCard(graphics, amd),
+    isFor: matchPciCard(graphicsCardPattern, amdVendorPattern),
   },
   {
     extension: 'siderolabs/i915',
     reason: 'Intel graphics',
     architecture: 'amd64',
-    isFor: hasCard(graphics, /Intel/i),
+    isFor: matchPciCard(graphicsCardPattern, /Intel/i),
   },
   {
     extension: 'siderolabs/intel-ucode',
     reason: 'Intel processor',
     architecture: 'amd64',
-    isFor: hasProcessor(/Intel/i),
+    isFor: matchProcessor(/Intel/i),
   },
   {
     extension: 'siderolabs/qemu-guest-agent',
     reason: 'virtual machine',
     architecture: null,
-    isFor: isMadeBy(/\bQEMU\b|\bKVM\b|Apple Virtual|\bUTM\b|Proxmox/i),
+    isFor: matchManufacturer(/\bQEMU\b|\bKVM\b|Apple Virtual|\bUTM\b|Proxmox/i),
   },
   {
     extension: 'siderolabs/realtek-firmware',
     reason: 'Realtek network card',
     architecture: 'amd64',
-    isFor: hasCard(/network/i, /Realtek/i),
+    isFor: matchPciCard(/network/i, /Realtek/i),
   },
   {
     extension: 'siderolabs/vmtoolsd-guest-agent',
     reason: 'VMware',
     architecture: 'amd64',
-    isFor: isMadeBy(/VMware/i),
+    isFor: matchManufacturer(/VMware/i),
   },
 ];
 
-export interface Proposed {
+export interface ProposedExtension {
   readonly extension: string;
   readonly reason: string;
 }
 
 /** Lists the extensions that a machine's hardware needs, or none if its architecture is unknown. */
-export const proposeExtensions = (machine: BareMachine): readonly Proposed[] =>
+export const proposeExtensions = (machine: BareMachine): readonly ProposedExtension[] =>
   machine.architecture === null
     ? []
-    : rules
+    : extensionRules
         .filter(({ architecture }) => architecture === null || architecture === machine.architecture)
         .filter((rule) => rule.isFor(machine))
         .map(({ extension, reason }) => ({ extension, reason }));
 
 /** Adding extensions is only safe if it cannot drop other customisations of the image. */
-export const canExtend = ({ schematic, contents }: BootedImage): boolean => schematic === null || contents !== null;
+export const canAddExtensions = ({ schematic, contents }: BootedImage): boolean =>
+  schematic === null || contents !== null;
 
 /** Returns the booted image's extensions, plus those that the hardware needs if they can be added. */
-export function defaultExtensions(machine: BareMachine): readonly string[] {
+export function getDefaultExtensions(machine: BareMachine): readonly string[] {
   const { image } = machine;
-  const needed = canExtend(image) ? proposeExtensions(machine).map(({ extension }) => extension) : [];
+  const needed = canAddExtensions(image) ? proposeExtensions(machine).map(({ extension }) => extension) : [];
   return [...image.extensions, ...needed.filter((name) => !image.extensions.includes(name))];
 }
 
-const emptySchematic = 'customization: {}\n';
-const extensionsPart = /^ {4}systemExtensions:\n(?: {8}.*\n)*/m;
+const emptySchematicYaml = 'customization: {}\n';
+const extensionsSectionPattern = /^ {4}systemExtensions:\n(?: {8}.*\n)*/m;
 /** The Image Factory writes these sections after the extensions. */
-const laterPart = /^ {4}(?:bootloader|secureboot|diskImage):/m;
+const laterSectionPattern = /^ {4}(?:bootloader|secureboot|diskImage):/m;
 
-export const extensionsIn = (schematic: string): readonly string[] =>
-  [...(extensionsPart.exec(schematic)?.[0] ?? '').matchAll(/^ {12}- (\S+)$/gm)].map(([, name = '']) => name);
+export const parseSchematicExtensions = (schematic: string): readonly string[] =>
+  [...(extensionsSectionPattern.exec(schematic)?.[0] ?? '').matchAll(/^ {12}- (\S+)$/gm)].map(([, name = '']) => name);
 
 /**
  * Builds an Image Factory schematic. Its ID is the hash of this text, so whitespace matters.
  * @param base - the schematic of the booted image, of which only the extensions are changed
  */
-export function schematicText(extensions: readonly string[], base: string | null = null): string {
-  const before = base ?? emptySchematic;
-  const kept = extensionsIn(before).filter((name) => extensions.includes(name));
+export function formatSchematicYaml(extensions: readonly string[], base: string | null = null): string {
+  const before = base ?? emptySchematicYaml;
+  const kept = parseSchematicExtensions(before).filter((name) => extensions.includes(name));
   const added = [...new Set(extensions)].filter((name) => !kept.includes(name)).sort();
   const names = [...kept, ...added].map((name) => `            - ${name}\n`);
   const part = names.length === 0 ? '' : `    systemExtensions:\n        officialExtensions:\n${names.join('')}`;
-  const rest = before.replace(extensionsPart, '').replace(/^customization: \{\}$/m, 'customization:');
-  const at = laterPart.exec(rest)?.index ?? rest.length;
-  return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematic);
+  const rest = before.replace(extensionsSectionPattern, '').replace(/^customization: \{\}$/m, 'customization:');
+  const at = laterSectionPattern.exec(rest)?.index ?? rest.length;
+  return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematicYaml);
 }
 
 /** The image that a machine will install. */
-export interface WantedImage {
+export interface DesiredImage {
   /** The schematic's YAML, or null to reuse the booted image's schematic, whose contents are unknown. */
   readonly text: string | null;
   readonly isSigned: boolean;
@@ -129,17 +130,17 @@ export interface WantedImage {
 }
 
 /** Returns the booted image with its extensions replaced. */
-export function wantedImage({ image }: BareMachine, extensions: readonly string[]): WantedImage {
+export function buildDesiredImage({ image }: BareMachine, extensions: readonly string[]): DesiredImage {
   const isSame =
     extensions.length === image.extensions.length && extensions.every((name) => image.extensions.includes(name));
   return {
-    text: isSame && !canExtend(image) ? null : schematicText(extensions, image.contents),
+    text: isSame && !canAddExtensions(image) ? null : formatSchematicYaml(extensions, image.contents),
     isSigned: image.isSigned === true,
     platform: image.platform ?? 'metal',
   };
 }
 
-const parts: readonly (readonly [part: RegExp, words: string])[] = [
+const schematicSectionLabels: readonly (readonly [part: RegExp, words: string])[] = [
   [/^overlay:/m, 'overlay'],
   [/^ {4}extraKernelArgs:/m, 'kernel arguments'],
   [/^ {4}bootloader:/m, 'boot loader'],
@@ -149,5 +150,5 @@ const parts: readonly (readonly [part: RegExp, words: string])[] = [
 ];
 
 /** Returns a label for each section of the schematic other than the extensions. */
-export const otherParts = (schematic: string): readonly string[] =>
-  parts.flatMap(([part, label]) => (part.test(schematic) ? label : []));
+export const listOtherCustomizations = (schematic: string): readonly string[] =>
+  schematicSectionLabels.flatMap(([part, label]) => (part.test(schematic) ? label : []));

@@ -1,11 +1,11 @@
 import type { LinkAddress } from '../address.ts';
-import { bytesText } from '../bytes.ts';
+import { formatBytes } from '../bytes.ts';
 import type { DiskView } from '../disks.ts';
-import type { Link } from '../tabs/network.ts';
+import type { NetworkLink } from '../tabs/network.ts';
 import type { Processor, SystemInformation } from '../tabs/overview.ts';
 
 /** A PCI device as the PCI ID database describes it. */
-export interface Card {
+export interface PciCard {
   /** An example is "Display controller". */
   readonly kind: string;
   readonly vendor: string;
@@ -28,7 +28,7 @@ export interface BootedImage {
 }
 
 /** A part of a machine that could not be read. Its field in `BareMachine` is left empty. */
-export interface UnreadPart {
+export interface MachineReadFailure {
   readonly part:
     | 'Talos version'
     | 'disks'
@@ -61,29 +61,33 @@ export interface BareMachine {
   readonly processors: readonly Processor[];
   readonly memoryBytes: number | null;
   readonly disks: readonly DiskView[];
-  readonly links: readonly Link[];
+  readonly links: readonly NetworkLink[];
   readonly addresses: readonly LinkAddress[];
-  readonly cards: readonly Card[];
+  readonly cards: readonly PciCard[];
   readonly image: BootedImage;
   readonly gateway: string | null;
   readonly nameservers: readonly string[];
-  readonly unread: readonly UnreadPart[];
+  readonly unread: readonly MachineReadFailure[];
 }
 
 /** Describes the first of these parts that could not be read, or returns null if all were read. */
-export function findReadFailureText({ unread }: BareMachine, ...parts: readonly UnreadPart['part'][]): string | null {
+export function findReadFailureText(
+  { unread }: BareMachine,
+  ...parts: readonly MachineReadFailure['part'][]
+): string | null {
   const found = unread.find(({ part }) => parts.includes(part));
-  return found ? unreadText(found) : null;
+  return found ? describeReadFailure(found) : null;
 }
 
-export const unreadText = ({ part, problem }: UnreadPart): string => `cannot read its ${part}: ${problem}`;
+export const describeReadFailure = ({ part, problem }: MachineReadFailure): string =>
+  `cannot read its ${part}: ${problem}`;
 
 /** Returns the address that the machine was found at, with its prefix length and link. */
-export const ownAddress = ({ addresses, address }: BareMachine): LinkAddress | null =>
+export const findContactAddress = ({ addresses, address }: BareMachine): LinkAddress | null =>
   addresses.find((one) => one.address.split('/')[0] === address) ?? null;
 
-export const hasAddress = ({ addresses, address }: BareMachine, wanted: string): boolean =>
-  address === wanted || addresses.some((one) => one.address.split('/')[0] === wanted);
+export const hasAddress = ({ addresses, address }: BareMachine, candidate: string): boolean =>
+  address === candidate || addresses.some((one) => one.address.split('/')[0] === candidate);
 
 /** Guesses from the processor and system names. Returns null if they are inconclusive. */
 export function guessArchitecture(
@@ -101,17 +105,17 @@ export function guessArchitecture(
 /** Talos needs 10 GB, according to "System Requirements" in its documentation. */
 const minInstallDiskBytes = 10_000_000_000;
 
-const ofTalos = ['META', 'STATE', 'EPHEMERAL'];
+const talosPartitionNames = ['META', 'STATE', 'EPHEMERAL'];
 
 /** The best transport for a system disk comes first. */
-const transports = ['nvme', 'sata', 'ata', 'sas', 'scsi', 'virtio', 'mmc'];
+const preferredDiskTransports = ['nvme', 'sata', 'ata', 'sas', 'scsi', 'virtio', 'mmc'];
 
-export const hasTalos = ({ volumes }: DiskView): boolean =>
-  volumes?.some(({ name }) => name !== null && ofTalos.includes(name)) === true;
+export const hasTalosPartitions = ({ volumes }: DiskView): boolean =>
+  volumes?.some(({ name }) => name !== null && talosPartitionNames.includes(name)) === true;
 
 /** Describes what an installation would erase, or returns null if the disk is empty. */
-export function dataOn(disk: DiskView): string | null {
-  if (hasTalos(disk)) return 'Talos is installed on it';
+export function describeDiskContents(disk: DiskView): string | null {
+  if (hasTalosPartitions(disk)) return 'Talos is installed on it';
   const { volumes } = disk;
   if (volumes === null) return 'contents unknown';
   if (volumes.length === 0) return null;
@@ -122,71 +126,79 @@ export function dataOn(disk: DiskView): string | null {
 
 export function findInstallDiskBlocker({ readOnly, transport, madeOf, bytes, id }: DiskView): string | null {
   // This includes the USB stick or ISO that the machine was booted from.
-  const isOther = readOnly || madeOf.length > 0 || /^(sr|fd)\d/.test(id);
-  if (isOther || transport === null || transport === 'usb') return 'not for Talos';
+  const isUnsuitable = readOnly || madeOf.length > 0 || /^(sr|fd)\d/.test(id);
+  if (isUnsuitable || transport === null || transport === 'usb') return 'not for Talos';
   return bytes !== null && bytes < minInstallDiskBytes ? 'too small for Talos, which needs 10 GB' : null;
 }
 
-const rank = (disk: DiskView): number => {
-  const at = transports.indexOf(disk.transport ?? '');
-  return (dataOn(disk) === null ? 0 : transports.length + 1) + (at === -1 ? transports.length : at);
+const rankInstallDisk = (disk: DiskView): number => {
+  const at = preferredDiskTransports.indexOf(disk.transport ?? '');
+  return (
+    (describeDiskContents(disk) === null ? 0 : preferredDiskTransports.length + 1) +
+    (at === -1 ? preferredDiskTransports.length : at)
+  );
 };
 
 /** Lists the suitable disks, with empty ones before used ones and fast ones before slow ones. */
-export const installDisks = ({ disks }: BareMachine): readonly DiskView[] =>
-  disks.filter((disk) => findInstallDiskBlocker(disk) === null).toSorted((one, other) => rank(one) - rank(other));
+export const listInstallDisks = ({ disks }: BareMachine): readonly DiskView[] =>
+  disks
+    .filter((disk) => findInstallDiskBlocker(disk) === null)
+    .toSorted((one, other) => rankInstallDisk(one) - rankInstallDisk(other));
 
 /** A path is the last resort, because it may belong to another disk after the next boot. */
-export type DiskMark =
+export type DiskIdentifier =
   | { readonly by: 'serial' | 'wwid'; readonly value: string }
   | { readonly by: 'path'; readonly value: string };
 
 /** Talos before 1.14 treats a serial number as a glob. */
-const isPattern = /[*?[\]{}\\!]/;
+const globCharacterPattern = /[*?[\]{}\\!]/;
 
 /** @param all - all disks of the machine, because cheap disks can share a serial number */
-export function getDiskIdentifier(disk: DiskView, all: readonly DiskView[]): DiskMark {
+export function getDiskIdentifier(disk: DiskView, all: readonly DiskView[]): DiskIdentifier {
   const { serial, wwid, path } = disk;
-  const isOwn = (key: 'serial' | 'wwid'): boolean =>
-    !isPattern.test(disk[key] ?? '') && all.filter((one) => one[key] === disk[key]).length === 1;
-  if (serial && isOwn('serial')) return { by: 'serial', value: serial };
-  if (wwid && isOwn('wwid')) return { by: 'wwid', value: wwid };
+  const isUnique = (key: 'serial' | 'wwid'): boolean =>
+    !globCharacterPattern.test(disk[key] ?? '') && all.filter((one) => one[key] === disk[key]).length === 1;
+  if (serial && isUnique('serial')) return { by: 'serial', value: serial };
+  if (wwid && isUnique('wwid')) return { by: 'wwid', value: wwid };
   return { by: 'path', value: path };
 }
 
 /** Checks whether the machine has a disk with this serial number, WWID or path. */
-export const hasDisk = ({ disks }: BareMachine, mark: string): boolean =>
-  disks.some(({ serial, wwid, path }) => [serial, wwid, path].includes(mark));
+export const hasDisk = ({ disks }: BareMachine, identifier: string): boolean =>
+  disks.some(({ serial, wwid, path }) => [serial, wwid, path].includes(identifier));
 
 /** Returns e.g. "nvme0n1, 1.0 TB, Samsung SSD 980, S5GXNF0R". `data` comes early so that it is not truncated. */
-export const diskText = ({ id, bytes, model, serial }: DiskView, data: string | null = null): string =>
-  [id, bytes === null ? null : bytesText(bytes), data, model, serial].filter(Boolean).join(', ');
+export const formatDiskSummary = ({ id, bytes, model, serial }: DiskView, data: string | null = null): string =>
+  [id, bytes === null ? null : formatBytes(bytes), data, model, serial].filter(Boolean).join(', ');
 
 export const hostnamePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-export interface NamedPatch {
+export interface MachinePatchFile {
   readonly name: string;
   readonly text: string;
 }
 
-export interface KnownNames {
+export interface UsedHostnames {
   /** These are the names of the running cluster's nodes. */
   readonly nodes: readonly string[];
-  readonly patches: readonly NamedPatch[];
+  readonly patches: readonly MachinePatchFile[];
 }
 
 /** Returns the host name that the network assigned, or null if it was generated automatically. */
-function givenName({ hostname }: BareMachine): string | null {
+function getNetworkHostname({ hostname }: BareMachine): string | null {
   const [label = ''] = (hostname ?? '').toLowerCase().split('.');
   return hostnamePattern.test(label) && !/^(talos-|localhost$|ip-\d)/.test(label) ? label : null;
 }
 
 /** A patch belongs to a machine if it mentions the serial number or WWID of one of its disks. */
-const isFor = ({ text }: NamedPatch, { disks }: BareMachine): boolean =>
-  disks.some(({ serial, wwid }) => [serial, wwid].some((mark) => mark && text.includes(mark)));
+const isPatchForMachine = ({ text }: MachinePatchFile, { disks }: BareMachine): boolean =>
+  disks.some(({ serial, wwid }) => [serial, wwid].some((identifier) => identifier && text.includes(identifier)));
 
 /** Counts up from the given number, so ["worker", 1] gives "worker-2" if "worker-1" is taken. */
-export function freeName([prefix, first]: readonly [string, number], taken: ReadonlySet<string | null>): string {
+export function findFreeHostname(
+  [prefix, first]: readonly [string, number],
+  taken: ReadonlySet<string | null>,
+): string {
   let number = first;
   while (taken.has(`${prefix}-${number}`)) number++;
   return `${prefix}-${number}`;
@@ -199,18 +211,20 @@ export function freeName([prefix, first]: readonly [string, number], taken: Read
 export function proposeHostnames(
   machines: readonly BareMachine[],
   getNameParts: (index: number) => readonly [string, number],
-  { nodes, patches }: KnownNames,
+  { nodes, patches }: UsedHostnames,
 ): readonly string[] {
   const free = patches.filter(({ name }) => !nodes.includes(name));
-  const found = machines.map((one) => free.find((patch) => isFor(patch, one))?.name ?? givenName(one));
+  const found = machines.map(
+    (one) => free.find((patch) => isPatchForMachine(patch, one))?.name ?? getNetworkHostname(one),
+  );
   const own = found.map((name, index) =>
     name === null || nodes.includes(name) || found.indexOf(name) < index ? null : name,
   );
   const taken = new Set<string | null>([...nodes, ...patches.map(({ name }) => name), ...own]);
-  const numbered = (place: readonly [string, number]): string => {
-    const name = freeName(place, taken);
+  const claimNumberedName = (nameParts: readonly [string, number]): string => {
+    const name = findFreeHostname(nameParts, taken);
     taken.add(name);
     return name;
   };
-  return own.map((name, index) => name ?? numbered(getNameParts(index)));
+  return own.map((name, index) => name ?? claimNumberedName(getNameParts(index)));
 }

@@ -1,11 +1,11 @@
-import type { WithoutCredentials } from '../machine.ts';
+import type { InsecureProbeResult } from '../machine.ts';
 import type { MachineRole } from './choices.ts';
 
 /** The result of a request with the talosconfig. `unknown` means a different CA, or no talosconfig. */
-export type WithTalosconfig = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
+export type TalosconfigProbeResult = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
 
 /** A machine's progress towards joining a cluster. `late` means configured long ago, but not yet a node. */
-export type Situation =
+export type MachineDeployState =
   | 'waiting'
   | 'member'
   | 'expired'
@@ -19,38 +19,39 @@ export type Situation =
   | 'silent';
 
 /** A machine stays in maintenance mode for a moment after it receives its configuration. */
-const returnsAfterMs = 60_000;
+const maintenanceGraceMs = 60_000;
 /** Installation takes a few minutes, or longer on a slow connection. */
-const lateAfterMs = 15 * 60_000;
+const installTimeoutMs = 15 * 60_000;
 
 /**
  * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not
  * @param stage - the machine stage read with the talosconfig, or null if unknown
  */
 export function getMachineDeployState(
-  withTalosconfig: WithTalosconfig,
-  without: WithoutCredentials,
-  configuredFor: number | null,
+  withTalosconfig: TalosconfigProbeResult,
+  withoutCredentials: InsecureProbeResult,
+  configuredForMs: number | null,
   stage: string | null = null,
-): Situation {
-  const installing = (configuredFor ?? 0) > lateAfterMs ? 'late' : 'installing';
+): MachineDeployState {
+  const installing = (configuredForMs ?? 0) > installTimeoutMs ? 'late' : 'installing';
   // A machine accepts the talosconfig before it has even pulled the installer.
   if (withTalosconfig === 'answers') return stage === 'installing' ? installing : 'member';
   if (withTalosconfig === 'expired') return 'expired';
-  if (without === 'answers' && configuredFor === null) return 'waiting';
-  if (without === 'answers') return (configuredFor ?? 0) > returnsAfterMs ? 'returned' : 'installing';
-  if (without === 'too old') return 'too old';
+  if (withoutCredentials === 'answers' && configuredForMs === null) return 'waiting';
+  if (withoutCredentials === 'answers') return (configuredForMs ?? 0) > maintenanceGraceMs ? 'returned' : 'installing';
+  if (withoutCredentials === 'too old') return 'too old';
   // A configured machine does not respond while it restarts during the installation.
-  if (configuredFor !== null) return installing;
-  return without === 'configured' ? 'foreign' : without;
+  if (configuredForMs !== null) return installing;
+  return withoutCredentials === 'configured' ? 'foreign' : withoutCredentials;
 }
 
 /** A busy member sometimes misses a request, which must not reset its state to `installing`. */
-export const situationAfter = (
-  before: Situation | undefined,
-  now: Situation,
-  without: WithoutCredentials,
-): Situation => (before === 'member' && now === 'installing' && without !== 'answers' ? 'member' : now);
+export const debounceDeployState = (
+  before: MachineDeployState | undefined,
+  now: MachineDeployState,
+  withoutCredentials: InsecureProbeResult,
+): MachineDeployState =>
+  before === 'member' && now === 'installing' && withoutCredentials !== 'answers' ? 'member' : now;
 
 interface DeployStateText {
   /** This text fits a table column. */
@@ -59,7 +60,7 @@ interface DeployStateText {
   readonly long: string;
 }
 
-export const deployStateTexts: Readonly<Record<Situation, DeployStateText>> = {
+export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateText>> = {
   waiting: {
     short: 'ready for a configuration',
     long: 'It runs Talos from the image it was booted from (maintenance mode), and has no configuration yet.',
@@ -114,7 +115,7 @@ export interface DeployedMachine {
   readonly address: string;
   readonly hostname: string;
   readonly role: MachineRole;
-  readonly situation: Situation;
+  readonly situation: MachineDeployState;
   /** Talos reports that everything on the machine is running. */
   readonly isReady: boolean;
   readonly etcd: EtcdJoinState;
@@ -157,34 +158,38 @@ export type DeployStep =
   | { readonly kind: 'finished' };
 
 /** A machine that restarts forgets the bootstrap request, so the bootstrap is offered again after this time. */
-const bootstrapMs = 120_000;
+const bootstrapTimeoutMs = 120_000;
 
-const names = (machines: readonly DeployedMachine[]): string => machines.map(({ hostname }) => hostname).join(', ');
+const joinHostnames = (machines: readonly DeployedMachine[]): string =>
+  machines.map(({ hostname }) => hostname).join(', ');
 
 const isStuck = ({ situation }: DeployedMachine): boolean =>
   ['returned', 'late', 'foreign', 'expired', 'too old', 'occupied', 'refused', 'silent'].includes(situation);
 
-function aboutEtcd(
+function getBootstrapStep(
   all: readonly DeployedMachine[],
   { bootstrap, hasNewSecrets, others }: DeployHistory,
   now: number,
 ): DeployStep | null {
-  const planes = all.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
-  if (planes.some(({ etcd }) => etcd === 'running' || etcd === 'learner')) return null;
-  if (bootstrap !== null && now - bootstrap.at < bootstrapMs) {
+  const controlPlanes = all.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
+  if (controlPlanes.some(({ etcd }) => etcd === 'running' || etcd === 'learner')) return null;
+  if (bootstrap !== null && now - bootstrap.at < bootstrapTimeoutMs) {
     return { kind: 'wait', words: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
-  const ready = planes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
+  const ready = controlPlanes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
-  const ordered = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
-  const requested = all.filter(({ address }) => ordered.includes(address));
-  const open = requested.filter((one) => !one.isLeftOut && !ready.includes(one));
+  const requestedAddresses = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
+  const requested = all.filter(({ address }) => requestedAddresses.includes(address));
+  const unresolved = requested.filter((one) => !one.isLeftOut && !ready.includes(one));
   const first = requested.find((one) => ready.includes(one)) ?? ready[0];
-  if (!first || open.length > 0) {
-    return { kind: 'wait', words: `Waiting until ${names(open.length > 0 ? open : planes)} can start etcd` };
+  if (!first || unresolved.length > 0) {
+    return {
+      kind: 'wait',
+      words: `Waiting until ${joinHostnames(unresolved.length > 0 ? unresolved : controlPlanes)} can start etcd`,
+    };
   }
   // A machine that is still installing cannot be running a cluster yet.
-  const silent = planes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
+  const silent = controlPlanes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
   const unknown = hasNewSecrets ? [] : [...silent.map(({ hostname }) => hostname), ...others];
   const before = requested.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
   return { kind: 'bootstrap', address: first.address, silent: unknown, told: before };
@@ -194,26 +199,26 @@ function aboutEtcd(
  * Decides from the machines' current state, so it can also resume an interrupted deployment.
  * @param now - the time in ms since the epoch
  */
-export function nextStep(all: readonly DeployedMachine[], history: DeployHistory, now: number): DeployStep {
+export function decideNextDeployStep(all: readonly DeployedMachine[], history: DeployHistory, now: number): DeployStep {
   const machines = all.filter(({ isLeftOut }) => !isLeftOut);
   const hasCore = history.isAddition ? machines.length > 0 : machines.some(({ role }) => role === 'controlplane');
   if (!hasCore) return { kind: 'empty' };
   const waiting = machines.find(({ situation }) => situation === 'waiting');
   if (waiting) return { kind: 'configure', address: waiting.address };
   const stuck = machines.find(isStuck);
-  const step = history.isAddition ? null : aboutEtcd(all, history, now);
+  const step = history.isAddition ? null : getBootstrapStep(all, history, now);
   // One broken machine does not stop the others.
   if (step !== null && (step.kind !== 'wait' || !stuck)) return step;
   if (stuck) return { kind: 'stuck', address: stuck.address };
   const timedOut = machines.find(({ etcd }) => etcd === 'timed out');
   if (timedOut) return { kind: 'stuck', address: timedOut.address };
   const late = machines.filter(({ situation, isReady }) => situation !== 'member' || !isReady);
-  if (late.length > 0) return { kind: 'wait', words: `Waiting for ${names(late)}` };
+  if (late.length > 0) return { kind: 'wait', words: `Waiting for ${joinHostnames(late)}` };
   const learners = machines.filter(({ etcd }) => etcd === 'learner');
   return learners.length === 0
     ? { kind: 'finished' }
     : {
         kind: 'wait',
-        words: `Waiting until ${names(learners)} can vote in etcd; this can take a few minutes`,
+        words: `Waiting until ${joinHostnames(learners)} can vote in etcd; this can take a few minutes`,
       };
 }

@@ -1,45 +1,51 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minors.ts';
-import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices, type PatchDocument } from './choices.ts';
-import { type BareMachine, type DiskMark, getDiskIdentifier, ownAddress } from './machine.ts';
+import {
+  type DeployChoices,
+  getChosenEndpointHost,
+  listChosenControlPlanes,
+  type MachineChoices,
+  type PatchDocument,
+} from './choices.ts';
+import { type BareMachine, type DiskIdentifier, findContactAddress, getDiskIdentifier } from './machine.ts';
 
 /**
  * Returns the minor version that determines the configuration format, whichever version runs now. The `contract` comes
  * from `cluster.yaml`, e.g. "v1.13.3" or "v1.13". The result is null if it is invalid.
  */
-export const contractMinor = (contract: string): string | null => /^v?(\d+\.\d+)/.exec(contract)?.[1] ?? null;
+export const getContractMinor = (contract: string): string | null => /^v?(\d+\.\d+)/.exec(contract)?.[1] ?? null;
 
-const isMadeFrom = (minor: string, contract: string): boolean =>
-  compareMinors(contractMinor(contract) ?? minor, minor) >= 0;
+const isContractAtLeast = (minor: string, contract: string): boolean =>
+  compareMinors(getContractMinor(contract) ?? minor, minor) >= 0;
 
 /** Since 1.12, host name, addresses, name servers and virtual IP have documents that replace the old fields. */
-const hasNetworkDocuments = (contract: string): boolean => isMadeFrom('1.12', contract);
+const hasNetworkDocuments = (contract: string): boolean => isContractAtLeast('1.12', contract);
 /** Since 1.14, all the other settings used here also have their own documents. */
-export const hasDocuments = (contract: string): boolean => isMadeFrom('1.14', contract);
+export const hasAllDocumentKinds = (contract: string): boolean => isContractAtLeast('1.14', contract);
 
-export const patchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
+export const buildPatchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
   apiVersion: 'v1alpha1',
   kind,
   ...fields,
 });
 
-interface Installation {
-  readonly mark: DiskMark;
+interface InstallSettings {
+  readonly mark: DiskIdentifier;
   readonly path: string;
   readonly image: string;
   /** This is true if the disk holds data. The user has confirmed that it may be erased. */
   readonly wipe: boolean;
 }
 
-function installation(machine: BareMachine, { disk: id }: MachineChoices, image: string): Installation {
+function getInstallSettings(machine: BareMachine, { disk: id }: MachineChoices, image: string): InstallSettings {
   const disk = machine.disks.find((one) => one.id === id);
-  const mark: DiskMark = disk ? getDiskIdentifier(disk, machine.disks) : { by: 'path', value: '' };
+  const mark: DiskIdentifier = disk ? getDiskIdentifier(disk, machine.disks) : { by: 'path', value: '' };
   return { mark, path: disk?.path ?? '', image, wipe: Boolean(disk?.volumes?.length) };
 }
 
-function installDocument({ mark, image, wipe }: Installation): PatchDocument {
+function buildInstallDocument({ mark, image, wipe }: InstallSettings): PatchDocument {
   const field = mark.by === 'path' ? 'dev_path' : mark.by;
-  return patchDocument('UnattendedInstallConfig', {
+  return buildPatchDocument('UnattendedInstallConfig', {
     installer: { image },
     provisioning: { diskSelector: { match: `disk.${field} == ${JSON.stringify(mark.value)}` }, wipe },
   });
@@ -49,7 +55,7 @@ function installDocument({ mark, image, wipe }: Installation): PatchDocument {
  * Builds `.machine.install`. The selector takes precedence, so the path only documents the disk and replaces the
  * default.
  */
-const installFields = ({ mark, path, image, wipe }: Installation): PatchDocument => ({
+const buildInstallFields = ({ mark, path, image, wipe }: InstallSettings): PatchDocument => ({
   disk: path,
   ...(mark.by === 'path' ? {} : { diskSelector: { [mark.by]: mark.value } }),
   image,
@@ -68,26 +74,26 @@ interface MachineNetwork {
 }
 
 function getMachineNetwork(choices: DeployChoices, choice: MachineChoices, machine: BareMachine): MachineNetwork {
-  const own = ownAddress(machine);
-  const isFixed = choice.network === 'static' && own !== null;
+  const own = findContactAddress(machine);
+  const isStatic = choice.network === 'static' && own !== null;
   const { gateway, nameservers } = machine;
   return {
     hostname: choice.hostname,
     own,
-    isFixed,
-    gateway: isFixed ? gateway : null,
-    nameservers: isFixed ? nameservers : [],
-    virtualAddress: choices.cluster.isVirtual && choice.role === 'controlplane' ? endpointHost(choices) : null,
+    isFixed: isStatic,
+    gateway: isStatic ? gateway : null,
+    nameservers: isStatic ? nameservers : [],
+    virtualAddress: choices.cluster.isVirtual && choice.role === 'controlplane' ? getChosenEndpointHost(choices) : null,
   };
 }
 
-function networkDocuments(network: MachineNetwork): readonly PatchDocument[] {
-  const { hostname, own, isFixed, gateway, nameservers, virtualAddress } = network;
+function buildNetworkDocuments(network: MachineNetwork): readonly PatchDocument[] {
+  const { hostname, own, isFixed: isStatic, gateway, nameservers, virtualAddress } = network;
   return [
-    patchDocument('HostnameConfig', { auto: 'off', hostname }),
-    ...(isFixed && own !== null
+    buildPatchDocument('HostnameConfig', { auto: 'off', hostname }),
+    ...(isStatic && own !== null
       ? [
-          patchDocument('LinkConfig', {
+          buildPatchDocument('LinkConfig', {
             name: own.link,
             addresses: [{ address: own.address }],
             ...(gateway === null ? {} : { routes: [{ gateway }] }),
@@ -96,25 +102,25 @@ function networkDocuments(network: MachineNetwork): readonly PatchDocument[] {
       : []),
     ...(nameservers.length === 0
       ? []
-      : [patchDocument('ResolverConfig', { nameservers: nameservers.map((address) => ({ address })) })]),
+      : [buildPatchDocument('ResolverConfig', { nameservers: nameservers.map((address) => ({ address })) })]),
     ...(virtualAddress === null || own === null
       ? []
-      : [patchDocument('Layer2VIPConfig', { name: virtualAddress, link: own.link })]),
+      : [buildPatchDocument('Layer2VIPConfig', { name: virtualAddress, link: own.link })]),
   ];
 }
 
 /** Builds `.machine.network` for Talos 1.11 and older. */
-function networkFields(network: MachineNetwork): PatchDocument {
-  const { hostname, own, isFixed, gateway, nameservers, virtualAddress } = network;
+function buildNetworkFields(network: MachineNetwork): PatchDocument {
+  const { hostname, own, isFixed: isStatic, gateway, nameservers, virtualAddress } = network;
   const anywhere = gateway?.includes(':') ? '::/0' : '0.0.0.0/0';
   // A link that is listed here uses DHCP only if that is set explicitly.
-  const addresses = isFixed
+  const addresses = isStatic
     ? {
         addresses: [own?.address],
         ...(gateway === null ? {} : { routes: [{ network: anywhere, gateway }] }),
       }
     : { dhcp: true };
-  const isNamed = own !== null && (isFixed || virtualAddress !== null);
+  const isNamed = own !== null && (isStatic || virtualAddress !== null);
   const vip = virtualAddress === null ? {} : { vip: { ip: virtualAddress } };
   return {
     hostname,
@@ -124,7 +130,7 @@ function networkFields(network: MachineNetwork): PatchDocument {
 }
 
 /** Builds `patches/nodes/NAME.yaml`. `image` is the installer image of the machine's schematic and version. */
-export function machinePatch(
+export function buildMachinePatch(
   choices: DeployChoices,
   choice: MachineChoices,
   machine: BareMachine,
@@ -132,25 +138,25 @@ export function machinePatch(
 ): readonly PatchDocument[] {
   const { contract } = choices.cluster;
   const network = getMachineNetwork(choices, choice, machine);
-  const install = installation(machine, choice, image);
-  if (hasDocuments(contract)) return [installDocument(install), ...networkDocuments(network)];
-  const machineFields = { install: installFields(install) };
+  const install = getInstallSettings(machine, choice, image);
+  if (hasAllDocumentKinds(contract)) return [buildInstallDocument(install), ...buildNetworkDocuments(network)];
+  const machineFields = { install: buildInstallFields(install) };
   return hasNetworkDocuments(contract)
-    ? [{ machine: machineFields }, ...networkDocuments(network)]
-    : [{ machine: { ...machineFields, network: networkFields(network) } }];
+    ? [{ machine: machineFields }, ...buildNetworkDocuments(network)]
+    : [{ machine: { ...machineFields, network: buildNetworkFields(network) } }];
 }
 
 /** Builds `patches/controlplane.yaml`, which is empty if the Talos defaults are sufficient. */
-export function controlPlanePatch({ cluster }: DeployChoices): readonly PatchDocument[] {
+export function buildControlPlanePatch({ cluster }: DeployChoices): readonly PatchDocument[] {
   if (!cluster.schedules) return [];
-  return hasDocuments(cluster.contract)
-    ? [patchDocument('KubeNodeConfig', { taints: { $patch: 'delete' } })]
+  return hasAllDocumentKinds(cluster.contract)
+    ? [buildPatchDocument('KubeNodeConfig', { taints: { $patch: 'delete' } })]
     : [{ cluster: { allowSchedulingOnControlPlanes: true } }];
 }
 
 export function readmeText(choices: DeployChoices): string {
   const names = choices.machines.map(({ hostname }) => hostname).join(', ');
-  const count = controlPlanes(choices).length;
+  const count = listChosenControlPlanes(choices).length;
   return `# ${choices.cluster.name}
 
 Talos cluster of ${names} (${count} control plane${count === 1 ? '' : 's'}).
@@ -171,5 +177,5 @@ export interface DeployFile {
   readonly isPresent: boolean;
 }
 
-export const isNew = ({ isPresent: isThere }: DeployFile): boolean => !isThere;
-export const isChanged = ({ before }: DeployFile): boolean => before !== null;
+export const isNewDeployFile = ({ isPresent }: DeployFile): boolean => !isPresent;
+export const isChangedDeployFile = ({ before }: DeployFile): boolean => before !== null;

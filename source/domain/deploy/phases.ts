@@ -6,7 +6,7 @@ export interface DeployPhase {
 }
 
 /** A phase that is waiting for the user does not count as running. */
-export function deployPhases(
+export function listDeployPhases(
   all: readonly DeployedMachine[],
   step: DeployStep,
   isAddition: boolean,

@@ -1,24 +1,24 @@
-import { getMinorVersion, minorDistance } from '../minors.ts';
-import { userKey } from '../own-keys.ts';
-import { findRelease, type ReleaseTable, releases, withdrawal } from '../releases.ts';
-import { isOneAddress } from './addresses.ts';
+import { getMinorDistance, getMinorVersion } from '../minors.ts';
+import { actionKeyLabel } from '../own-keys.ts';
+import { builtInReleases, describeWithdrawal, findRelease, type ReleaseTable } from '../releases.ts';
+import { isSingleIpAddress } from './addresses.ts';
 import {
-  bootedVersion,
   type ClusterChoices,
-  controlPlanes,
+  type ClusterToJoin,
   type DeployChoices,
-  type JoinedCluster,
+  getOldestBootedVersion,
+  listChosenControlPlanes,
   type MachineChoices,
 } from './choices.ts';
 import {
   type BareMachine,
+  findContactAddress,
   findReadFailureText,
   hasAddress,
   hostnamePattern,
-  ownAddress,
-  type UnreadPart,
+  type MachineReadFailure,
 } from './machine.ts';
-import { contractMinor } from './patches.ts';
+import { getContractMinor } from './patches.ts';
 
 /** A validation error. `about` is the machine's address, or null for the cluster. */
 export interface ChoiceProblem {
@@ -27,87 +27,91 @@ export interface ChoiceProblem {
   readonly text: string;
 }
 
-interface Known {
+interface ValidationContext {
   /** These are only the chosen machines. */
   readonly machines: readonly BareMachine[];
-  readonly running: JoinedCluster | null;
+  readonly running: ClusterToJoin | null;
   readonly table: ReleaseTable;
 }
 
-type Rule = readonly [what: ChoiceProblem['what'], isWrong: boolean, text: string];
+type ValidationRule = readonly [what: ChoiceProblem['what'], isWrong: boolean, text: string];
 
-const problemsIn = (about: string | null, rules: readonly Rule[]): readonly ChoiceProblem[] =>
+const collectProblems = (about: string | null, rules: readonly ValidationRule[]): readonly ChoiceProblem[] =>
   rules.flatMap(([what, isWrong, text]) => (isWrong ? [{ about, what, text }] : []));
 
-const isHost = (text: string): boolean =>
-  isOneAddress(text) || text.split('.').every((label) => hostnamePattern.test(label));
+const isValidHost = (text: string): boolean =>
+  isSingleIpAddress(text) || text.split('.').every((label) => hostnamePattern.test(label));
 
 /** A machine rejects a configuration with a Kubernetes version that its Talos does not support. */
-function supports(talos: string, kubernetes: string, table: ReleaseTable): boolean {
+function isKubernetesSupported(talos: string, kubernetes: string, table: ReleaseTable): boolean {
   const range = findRelease(table, talos)?.kubernetesRange;
   const minor = getMinorVersion(kubernetes);
   if (!range || minor === null) return true;
-  return minorDistance(range.oldest, minor) >= 0 && minorDistance(minor, range.newest) >= 0;
+  return getMinorDistance(range.oldest, minor) >= 0 && getMinorDistance(minor, range.newest) >= 0;
 }
 
 /** A running cluster cannot be changed here, so only the images of the machines can be wrong. */
-function joinProblems(
+function validateJoin(
   { cluster: { contract, kubernetes } }: DeployChoices,
-  { machines, table }: Known,
+  { machines, table }: ValidationContext,
 ): readonly ChoiceProblem[] {
-  const booted = bootedVersion(machines);
-  const [from, to] = [getMinorVersion(booted ?? ''), contractMinor(contract)];
+  const booted = getOldestBootedVersion(machines);
+  const [from, to] = [getMinorVersion(booted ?? ''), getContractMinor(contract)];
   if (from === null || to === null) return [];
   const needs = (reason: string, minVersion: string): string =>
     `a machine was booted from Talos ${booted}, which does not ${reason}: boot it from Talos ${minVersion} or newer`;
-  const isOlder = minorDistance(from, to) > 0;
+  const isOlder = getMinorDistance(from, to) > 0;
   const fitting = table.releases.find(
-    ({ minor }) => minorDistance(from, minor) > 0 && supports(minor, kubernetes, table),
+    ({ minor }) => getMinorDistance(from, minor) > 0 && isKubernetesSupported(minor, kubernetes, table),
   );
-  return problemsIn(null, [
+  return collectProblems(null, [
     ['talos', isOlder, needs('understand the configurations of this cluster', to)],
     [
       'talos',
-      !isOlder && fitting !== undefined && !supports(from, kubernetes, table),
+      !isOlder && fitting !== undefined && !isKubernetesSupported(from, kubernetes, table),
       needs(`support its Kubernetes ${kubernetes}`, fitting?.minor ?? ''),
     ],
   ]);
 }
 
-const version = /^v\d+\.\d+\.\d+(-[\w.]+)?$/;
+const fullVersionPattern = /^v\d+\.\d+\.\d+(-[\w.]+)?$/;
 
-function versionRules({ talos, kubernetes }: ClusterChoices, { machines, table }: Known): readonly Rule[] {
-  const booted = bootedVersion(machines);
-  const isOther = booted !== null && version.test(talos) && getMinorVersion(booted) !== getMinorVersion(talos);
+function buildVersionRules(
+  { talos, kubernetes }: ClusterChoices,
+  { machines, table }: ValidationContext,
+): readonly ValidationRule[] {
+  const booted = getOldestBootedVersion(machines);
+  const isOther =
+    booted !== null && fullVersionPattern.test(talos) && getMinorVersion(booted) !== getMinorVersion(talos);
   const range = findRelease(table, talos)?.kubernetesRange;
-  const withdrawn = withdrawal(table, talos);
+  const withdrawn = describeWithdrawal(table, talos);
   return [
-    ['talos', !version.test(talos), 'not a version, e.g. v1.13.13'],
+    ['talos', !fullVersionPattern.test(talos), 'not a version, e.g. v1.13.13'],
     ['talos', withdrawn !== null, `${withdrawn?.reason}: ${withdrawn?.remedy}`],
     [
       'talos',
       isOther,
       `a machine was booted from ${booted}, which may not understand this configuration: install ${getMinorVersion(booted ?? '')} first, then upgrade`,
     ],
-    ['kubernetes', !version.test(kubernetes), 'not a version, e.g. v1.36.3'],
+    ['kubernetes', !fullVersionPattern.test(kubernetes), 'not a version, e.g. v1.36.3'],
     [
       'kubernetes',
-      !supports(talos, kubernetes, table),
+      !isKubernetesSupported(talos, kubernetes, table),
       `Talos ${talos} supports Kubernetes ${range?.oldest} to ${range?.newest}`,
     ],
   ];
 }
 
-function endpointRules(choices: DeployChoices, { machines }: Known): readonly Rule[] {
+function buildEndpointRules(choices: DeployChoices, { machines }: ValidationContext): readonly ValidationRule[] {
   const { endpoint, isVirtual } = choices.cluster;
   if (endpoint === null) return [];
   const owner = machines.find((machine) => hasAddress(machine, endpoint));
-  const isWorker = controlPlanes(choices).every(({ address }) => address !== owner?.address);
+  const isWorker = listChosenControlPlanes(choices).every(({ address }) => address !== owner?.address);
   return [
-    ['endpoint', !isHost(endpoint), 'not an address or host name, e.g. 192.168.1.50'],
+    ['endpoint', !isValidHost(endpoint), 'not an address or host name, e.g. 192.168.1.50'],
     [
       'endpoint',
-      isVirtual && (!isOneAddress(endpoint) || owner !== undefined),
+      isVirtual && (!isSingleIpAddress(endpoint) || owner !== undefined),
       'a virtual IP is a free address in the network of the control planes',
     ],
     [
@@ -118,50 +122,54 @@ function endpointRules(choices: DeployChoices, { machines }: Known): readonly Ru
   ];
 }
 
-const clusterProblems = (choices: DeployChoices, known: Known): readonly ChoiceProblem[] => [
-  ...problemsIn(null, [
+const validateNewCluster = (choices: DeployChoices, context: ValidationContext): readonly ChoiceProblem[] => [
+  ...collectProblems(null, [
     ['name', !hostnamePattern.test(choices.cluster.name), 'use lowercase letters, digits and hyphens, e.g. homelab'],
-    ...endpointRules(choices, known),
-    ...versionRules(choices.cluster, known),
+    ...buildEndpointRules(choices, context),
+    ...buildVersionRules(choices.cluster, context),
   ]),
-  ...problemsIn(choices.machines[0]?.address ?? null, [
-    ['role', controlPlanes(choices).length === 0, 'a cluster needs a control plane'],
+  ...collectProblems(choices.machines[0]?.address ?? null, [
+    ['role', listChosenControlPlanes(choices).length === 0, 'a cluster needs a control plane'],
   ]),
 ];
 
 /** A configuration made without these parts could erase the wrong disk, or lose the machine's extensions or its network. */
-function unreadRules({ network }: MachineChoices, machine: BareMachine): readonly Rule[] {
-  const again = `remove it (Esc, ${userKey('exclude', 'x')}) and add it again`;
-  const rule = (what: Rule[0], remedy: string, ...parts: readonly UnreadPart['part'][]): Rule => {
+function buildReadFailureRules({ network }: MachineChoices, machine: BareMachine): readonly ValidationRule[] {
+  const retryRemedy = `remove it (Esc, ${actionKeyLabel('exclude', 'x')}) and add it again`;
+  const rule = (
+    what: ValidationRule[0],
+    remedy: string,
+    ...parts: readonly MachineReadFailure['part'][]
+  ): ValidationRule => {
     const reason = findReadFailureText(machine, ...parts);
     return [what, reason !== null, `${reason}; ${remedy}`];
   };
   return [
-    rule('disk', again, 'disks', 'partitions'),
-    rule('extensions', again, 'extensions'),
+    rule('disk', retryRemedy, 'disks', 'partitions'),
+    rule('extensions', retryRemedy, 'extensions'),
     ...(network === 'static' ? [rule('network', 'use DHCP', 'links', 'routes', 'name servers')] : []),
   ];
 }
 
-function machineProblems(
+function validateMachine(
   choice: MachineChoices,
   { cluster, machines: all }: DeployChoices,
-  { machines, running }: Known,
+  { machines, running }: ValidationContext,
 ): readonly ChoiceProblem[] {
   const { address, hostname, disk, network, role } = choice;
   const machine = machines.find((one) => one.address === address);
   const isNode = cluster.joins && running?.nodes.includes(hostname) === true;
-  const isDouble = isNode || all.some((one) => one !== choice && one.hostname === hostname);
-  const isUnknown = machine !== undefined && ownAddress(machine) === null;
-  return problemsIn(address, [
+  const isDuplicate = isNode || all.some((one) => one !== choice && one.hostname === hostname);
+  const isUnknown = machine !== undefined && findContactAddress(machine) === null;
+  return collectProblems(address, [
     [
       'hostname',
       machine?.talos === null,
-      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${userKey('exclude', 'x')}) and add it again`,
+      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${actionKeyLabel('exclude', 'x')}) and add it again`,
     ],
     ['hostname', !hostnamePattern.test(hostname), 'use lowercase letters, digits and hyphens'],
-    ['hostname', isDouble, `another machine has the name ${hostname}, too`],
-    ...(machine ? unreadRules(choice, machine) : []),
+    ['hostname', isDuplicate, `another machine has the name ${hostname}, too`],
+    ...(machine ? buildReadFailureRules(choice, machine) : []),
     ['disk', disk === null, 'no disk that Talos can be installed on; it needs one of at least 10 GB'],
     ['network', network === 'static' && isUnknown, 'its network is unknown: use DHCP'],
     [
@@ -173,21 +181,21 @@ function machineProblems(
 }
 
 /** A machine that is listed under two of its addresses would get two configurations. */
-const sameProblems = (machines: readonly BareMachine[]): readonly ChoiceProblem[] =>
+const findDuplicateMachines = (machines: readonly BareMachine[]): readonly ChoiceProblem[] =>
   machines.flatMap(({ address }) => {
     const same = machines.find((one) => one.address !== address && hasAddress(one, address));
     const text = `this is the same machine as ${same?.address}: press Esc, and remove one of them`;
-    return problemsIn(address, [['hostname', same !== undefined, text]]);
+    return collectProblems(address, [['hostname', same !== undefined, text]]);
   });
 
 /** Each machine needs a configuration of its own. */
-const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[] =>
+const validatePreparedChoices = ({ machines }: DeployChoices): readonly ChoiceProblem[] =>
   machines.flatMap((choice) => {
     const { address, hostname } = choice;
-    const isDouble = machines.some((one) => one !== choice && one.hostname === hostname);
-    return problemsIn(address, [
+    const isDuplicate = machines.some((one) => one !== choice && one.hostname === hostname);
+    return collectProblems(address, [
       ['hostname', hostname === '', 'the folder has no configuration left for it'],
-      ['hostname', hostname !== '' && isDouble, `another machine gets the configuration of ${hostname}, too`],
+      ['hostname', hostname !== '' && isDuplicate, `another machine gets the configuration of ${hostname}, too`],
     ]);
   });
 
@@ -198,16 +206,16 @@ const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[]
 export function validateDeployChoices(
   choices: DeployChoices,
   discovered: readonly BareMachine[],
-  running: JoinedCluster | null = null,
-  table: ReleaseTable = releases,
+  running: ClusterToJoin | null = null,
+  table: ReleaseTable = builtInReleases,
 ): readonly ChoiceProblem[] {
   const machines = discovered.filter(({ address }) => choices.machines.some((one) => one.address === address));
-  const known = { machines, running, table };
-  const same = sameProblems(machines);
-  if (choices.cluster.isPrepared) return [...same, ...preparedProblems(choices)];
+  const context = { machines, running, table };
+  const same = findDuplicateMachines(machines);
+  if (choices.cluster.isPrepared) return [...same, ...validatePreparedChoices(choices)];
   return [
     ...same,
-    ...(choices.cluster.joins ? joinProblems : clusterProblems)(choices, known),
-    ...choices.machines.flatMap((choice) => machineProblems(choice, choices, known)),
+    ...(choices.cluster.joins ? validateJoin : validateNewCluster)(choices, context),
+    ...choices.machines.flatMap((choice) => validateMachine(choice, choices, context)),
   ];
 }

@@ -3,10 +3,10 @@ import type { DoctorCheck } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
-export const apiServerKey = 'static-pod:kube-apiserver';
+export const apiServerFindingKey = 'static-pod:kube-apiserver';
 
 /** Reports an API server problem that the live view has detected. Returns no check if there is none. */
-export function apiServerCheck({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
+export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
   const problem = getApiServerProblem(node);
   if (problem === null) return [];
   const check = { name: 'API server', command: 'containers -k', fine: null };
@@ -16,7 +16,7 @@ export function apiServerCheck({ node }: Pick<DiagnosedNode, 'node'>): readonly 
   }
   const finding = {
     name: 'static-pods',
-    key: apiServerKey,
+    key: apiServerFindingKey,
     node: node.address,
     gravity: 'bad',
     text: describeApiServerProblem(problem).filter(Boolean).join(': '),

@@ -1,9 +1,9 @@
 import { talosctlLine } from '../command-line.ts';
 import type { PastChange } from '../history.ts';
 import { inferInstallations, predictNextBoot } from '../installations.ts';
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { bootedAt } from '../on-the-way.ts';
+import { getBootTime } from '../on-the-way.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
@@ -11,15 +11,19 @@ import type { DiagnosedNode } from './patient.ts';
  * Reports a boot loader whose default is not the running version. Returns null if the default is unknown, which is
  * normal with GRUB, an old Talos, or a role that cannot read files.
  */
-export function bootDefaultCheck({ node, getDetail }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck | null {
-  const [loaded, running, at] = [getDetail('defaultVersion'), getTalosVersion(node), bootedAt(node)];
+export function checkBootDefault(
+  { node, getDetail }: DiagnosedNode,
+  nodeChanges: readonly PastChange[],
+): DoctorCheck | null {
+  const [loaded, running, at] = [getDetail('defaultVersion'), getTalosVersion(node), getBootTime(node)];
   if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
-  const next = predictNextBoot(running, loaded.value, inferInstallations(own, [], { at, version: running }));
+  const next = predictNextBoot(running, loaded.value, inferInstallations(nodeChanges, [], { at, version: running }));
   if (next === null || next.state === 'installed') return null;
   const isCertain = next.state === 'did not boot';
   // An upgrade started by someone else looks the same while it drains the node.
   const isBusy =
-    lastValue(node.facts.kubernetes)?.cordoned === true || lastValue(node.facts.machineStatus)?.stage !== 'running';
+    getLastValue(node.facts.kubernetes)?.cordoned === true ||
+    getLastValue(node.facts.machineStatus)?.stage !== 'running';
   if (!isCertain && isBusy) return null;
   const { version } = next;
   const finding: DoctorFinding = {
@@ -36,7 +40,7 @@ export function bootDefaultCheck({ node, getDetail }: DiagnosedNode, own: readon
     run: talosctlLine('-n', node.address, 'rollback'),
     opens: { tab: 'overview' },
     evidence: [
-      { label: 'booted entry', text: lastValue(getDetail('bootedEntry')) ?? 'unknown' },
+      { label: 'booted entry', text: getLastValue(getDetail('bootedEntry')) ?? 'unknown' },
       { label: 'default version', text: version },
     ],
   };

@@ -1,14 +1,14 @@
 import { talosctlLine } from '../command-line.ts';
 import { hourMs, minuteMs } from '../duration.ts';
-import { explainsConfiguration, maxStepDurationMs, type PastChange } from '../history.ts';
-import { lastValue } from '../loaded.ts';
-import { bootedAt } from '../on-the-way.ts';
-import { listed } from '../words.ts';
-import { type DoctorFinding, toOurClock } from './finding.ts';
+import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../history.ts';
+import { getLastValue } from '../loaded.ts';
+import { getBootTime } from '../on-the-way.ts';
+import { formatNameList } from '../words.ts';
+import { type DoctorFinding, toLocalClock } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** A change from the audit log, or an event that only the machine reports. */
-export type Happening = (
+export type RecentChange = (
   | PastChange
   | {
       readonly kind: 'boot' | 'configured elsewhere';
@@ -24,17 +24,20 @@ export type Happening = (
 const maxChangesShown = 3;
 
 /** A machine loads its configuration just after it boots, which is not a change. */
-const readsItMs = 2 * minuteMs;
+const bootGraceMs = 2 * minuteMs;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
-function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
-  const at = toOurClock(node, lastValue(getDetail('configurationAt')));
-  if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return [];
-  if (changes.some((change) => explainsConfiguration(change, node.address, at))) return [];
-  const restarted = (lastValue(node.facts.services) ?? [])
+function findExternalConfigChange(
+  { node, getDetail }: DiagnosedNode,
+  changes: readonly PastChange[],
+): readonly RecentChange[] {
+  const at = toLocalClock(node, getLastValue(getDetail('configurationAt')));
+  if (at === null || at - (getBootTime(node) ?? 0) < bootGraceMs) return [];
+  if (changes.some((change) => isCauseOfConfigUpdate(change, node.address, at))) return [];
+  const restarted = (getLastValue(node.facts.services) ?? [])
     .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minuteMs)
     .map(({ id }) => id);
-  const then = restarted.length === 0 ? '' : `; then ${listed(restarted)} changed state`;
+  const then = restarted.length === 0 ? '' : `; then ${formatNameList(restarted)} changed state`;
   return [
     {
       kind: 'configured elsewhere',
@@ -47,21 +50,21 @@ function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly 
 }
 
 /** A boot that one of our commands caused is part of that change, and is not listed separately. */
-function findUnexplainedBoot({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
-  const at = bootedAt(node);
+function findUnexplainedBoot({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly RecentChange[] {
+  const at = getBootTime(node);
   if (at === null) return [];
   const isOurs = changes.some(
-    (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + readsItMs,
+    (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + bootGraceMs,
   );
   return isOurs ? [] : [{ kind: 'boot', at, node: node.address, what: 'started' }];
 }
 
-const isTrial = (change: PastChange | undefined): boolean =>
+const isTrialApply = (change: PastChange | undefined): boolean =>
   change?.kind === 'configure' && change.mode === 'try' && change.end !== 'failed';
 
 /** A trial is kept by applying the same configuration again. */
-const keeps = (change: PastChange | undefined, trial: PastChange | undefined): boolean =>
-  isTrial(trial) &&
+const isTrialConfirmation = (change: PastChange | undefined, trial: PastChange | undefined): boolean =>
+  isTrialApply(trial) &&
   change?.kind === 'configure' &&
   change.mode === 'no-reboot' &&
   change.end !== 'failed' &&
@@ -96,8 +99,8 @@ function describeChange(change: PastChange): string {
 }
 
 /** @param next - the next change of the same machine */
-function toRecentChange(change: PastChange, next: PastChange | undefined): Happening {
-  const what = `${describeChange(change)}${isTrial(change) && !keeps(next, change) ? ' (a trial, not kept)' : ''}`;
+function toRecentChange(change: PastChange, next: PastChange | undefined): RecentChange {
+  const what = `${describeChange(change)}${isTrialApply(change) && !isTrialConfirmation(next, change) ? ' (a trial, not kept)' : ''}`;
   const { kind, end, node } = change;
   if (kind !== 'upgrade' || end !== 'succeeded' || node === null || next) return { ...change, what };
   const undo = `If the new Talos version is the cause: ${talosctlLine('-n', node, 'rollback')}`;
@@ -105,20 +108,22 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Happe
 }
 
 /** These are steps of a drain, which is itself a step of another change. */
-const ofDrain: readonly PastChange['kind'][] = ['read', 'evict', 'cordon', 'uncordon'];
+const drainStepKinds: readonly PastChange['kind'][] = ['read', 'evict', 'cordon', 'uncordon'];
 
-const ownChanges = (changes: readonly PastChange[]): readonly Happening[] =>
+const listAuditedChanges = (changes: readonly PastChange[]): readonly RecentChange[] =>
   [
     ...Map.groupBy(
-      changes.filter(({ kind }) => !ofDrain.includes(kind)),
+      changes.filter(({ kind }) => !drainStepKinds.includes(kind)),
       ({ node }) => node,
     ).values(),
-  ].flatMap((own) => own.flatMap((one, at) => (keeps(one, own[at - 1]) ? [] : toRecentChange(one, own[at + 1]))));
+  ].flatMap((own) =>
+    own.flatMap((one, at) => (isTrialConfirmation(one, own[at - 1]) ? [] : toRecentChange(one, own[at + 1]))),
+  );
 
 /** The same change on several nodes becomes one entry, with the time of the latest. */
-function merged(newestFirst: readonly Happening[]): readonly Happening[] {
+function mergeAcrossNodes(newestFirst: readonly RecentChange[]): readonly RecentChange[] {
   const same = Map.groupBy(newestFirst, (one) => ('end' in one ? `${one.what} ${one.end}` : one.what));
-  return [...same.values()].flatMap(([last, ...others]): readonly Happening[] => {
+  return [...same.values()].flatMap(([last, ...others]): readonly RecentChange[] => {
     if (!last) return [];
     const count = new Set([last, ...others].map(({ node }) => node)).size;
     if (count === 1) return [last];
@@ -131,30 +136,33 @@ function merged(newestFirst: readonly Happening[]): readonly Happening[] {
 }
 
 /** A change that worked for this long before the next change or the problem is not a suspect. */
-const heldMs = 15 * minuteMs;
+const maxSuspectAgeMs = 15 * minuteMs;
 
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
-export function changesBefore(
+export function listChangesBeforeProblem(
   { cause, addresses }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
-): readonly Happening[] {
+): readonly RecentChange[] {
   const until = cause.since ?? now;
-  const isTheirs = (node: string | null): boolean =>
+  const isRelevant = (node: string | null): boolean =>
     addresses.length === 0 || node === null || addresses.includes(node);
   // Filter first, because going through every machine takes seconds with many nodes and problems.
-  const theirs = changes.filter(({ node }) => isTheirs(node));
+  const relevant = changes.filter(({ node }) => isRelevant(node));
   const reported = diagnosedNodes
-    .filter(({ node }) => isTheirs(node.address))
-    .flatMap((diagnosed) => [...findUnexplainedBoot(diagnosed, theirs), ...changedElsewhere(diagnosed, theirs)]);
-  const recent = [...ownChanges(theirs), ...reported]
+    .filter(({ node }) => isRelevant(node.address))
+    .flatMap((diagnosed) => [
+      ...findUnexplainedBoot(diagnosed, relevant),
+      ...findExternalConfigChange(diagnosed, relevant),
+    ]);
+  const recent = [...listAuditedChanges(relevant), ...reported]
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);
   // A restart may be what brings an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
-  const isSuspect = ({ at }: Happening): boolean => until - at < heldMs;
-  return merged(recent.filter(({ at }) => newest - at < heldMs))
+  const isSuspect = ({ at }: RecentChange): boolean => until - at < maxSuspectAgeMs;
+  return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))
     .slice(0, maxChangesShown)
     .map(({ undo, ...one }) => (undo !== undefined && isSuspect(one) ? { ...one, undo } : one));
 }

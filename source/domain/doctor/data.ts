@@ -1,35 +1,39 @@
 import type { Failure } from '../failure.ts';
 import type { PastChange } from '../history.ts';
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
-import { isSilent } from '../node.ts';
-import { storageProblem } from '../storage/obstacles.ts';
-import type { Damage, StorageReading } from '../storage/types.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { isUnresponsive } from '../node.ts';
+import { getStorageReadProblem } from '../storage/obstacles.ts';
+import type { DataDamage, StorageReading } from '../storage/types.ts';
 import { andMore } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import { isAwayToRestart } from './history.ts';
-import { isStarting } from './machine.ts';
+import { isDownForRestart } from './history.ts';
+import { hasJustBooted } from './machine.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** A drained node is expected to restart within this time. */
-const drainMs = 30 * 60_000;
+const maxDrainDurationMs = 30 * 60_000;
 
 /** Checks whether talos-tui just drained the node, or the node is restarting as planned or has just booted. */
 function isInMaintenance(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
   const { node, now } = diagnosed;
   const isDrained =
-    !isSilent(node) &&
-    lastValue(node.facts.kubernetes)?.cordoned === true &&
-    changes.some(({ node: of, kind, at }) => of === node.address && kind !== 'read' && now - at < drainMs);
-  return isDrained || isStarting(diagnosed) || isAwayToRestart(diagnosed, changes);
+    !isUnresponsive(node) &&
+    getLastValue(node.facts.kubernetes)?.cordoned === true &&
+    changes.some(({ node: of, kind, at }) => of === node.address && kind !== 'read' && now - at < maxDrainDurationMs);
+  return isDrained || hasJustBooted(diagnosed) || isDownForRestart(diagnosed, changes);
 }
 
 /** One dead disk degrades many volumes, so more findings than this are merged into one. */
 const maxSeparateFindings = 3;
 const maxVolumesListed = 20;
 
-type Kind = Pick<DoctorFinding, 'name' | 'gravity' | 'concerns'>;
+type SharedFindingFields = Pick<DoctorFinding, 'name' | 'gravity' | 'concerns'>;
 
-function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind): readonly DoctorFinding[] {
+function damagesToFindings(
+  system: string,
+  damages: readonly DataDamage[],
+  kind: SharedFindingFields,
+): readonly DoctorFinding[] {
   const findings = damages.map(({ key, message, remedy }): DoctorFinding => {
     const next = remedy ?? 'check the log of its operator';
     const sentence = `${next.charAt(0).toUpperCase()}${next.slice(1)}.`;
@@ -48,12 +52,12 @@ function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind):
 }
 
 /** Returns one check per storage system. Missing replicas are only a notice while they are expected back. */
-export function dataChecks(
+export function checkStorageData(
   storage: Loaded<readonly StorageReading[]>,
   diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
-  const checkOfSystem = (
+  const buildSystemCheck = (
     name: string,
     error: Failure | null,
     findings: readonly DoctorFinding[] = [],
@@ -65,17 +69,17 @@ export function dataChecks(
     error,
     findings,
   });
-  const [systems, error] = [lastValue(storage) ?? [], getLoadError(storage)];
-  if (systems.length === 0) return error === null ? [] : [checkOfSystem('storage', error)];
+  const [systems, error] = [getLastValue(storage) ?? [], getLoadError(storage)];
+  if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
   const concerns = diagnosedNodes
-    .filter((one) => isSilent(one.node) && !inMaintenance.includes(one))
+    .filter((one) => isUnresponsive(one.node) && !inMaintenance.includes(one))
     .map(({ node }) => node.address);
   const isPlanned = inMaintenance.length > 0 && concerns.length === 0;
   return systems.map((system) => {
-    const message = storageProblem(system);
+    const message = getStorageReadProblem(system);
     const failure: Failure | null = message === null ? error : { kind: 'other', message, hint: null };
-    if ('problem' in system) return checkOfSystem(system.title, failure);
+    if ('problem' in system) return buildSystemCheck(system.title, failure);
     const known = system.state.damages.filter(({ problem }) => problem === undefined);
     const {
       unavailable = [],
@@ -85,13 +89,13 @@ export function dataChecks(
     } = Object.groupBy(known, ({ gravity, isRebuilding }) =>
       gravity === 'degraded' && (isPlanned || isRebuilding) ? 'expected' : gravity,
     );
-    return checkOfSystem(system.title, failure, [
-      ...findingsOfKind(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
-      ...findingsOfKind(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
-      ...findingsOfKind(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
-      ...findingsOfKind(
+    return buildSystemCheck(system.title, failure, [
+      ...damagesToFindings(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
+      ...damagesToFindings(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
+      ...damagesToFindings(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
+      ...damagesToFindings(
         system.id,
-        notice.filter(({ isUrgent: isPressing }) => isPressing && !isPlanned),
+        notice.filter(({ isUrgent }) => isUrgent && !isPlanned),
         { name: 'storage', gravity: 'warning' },
       ),
     ]);

@@ -1,77 +1,77 @@
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
-import { type FindingName, isApart, isProblem } from '../finding-kinds.ts';
+import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
-import { isSilent, type NodeRecord, nodeName } from '../node.ts';
-import { storageProblem } from '../storage/obstacles.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { getStorageReadProblem } from '../storage/obstacles.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
-import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
-import { bootDefaultCheck } from './boot-default.ts';
-import { type CauseWithEffects, includesProblem, mayExplain, traceCauses } from './causes.ts';
-import { changesBefore, type Happening } from './changes-before.ts';
-import { settingsChecks } from './compare.ts';
+import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
+import { checkBootDefault } from './boot-default.ts';
+import { type CauseWithEffects, groupByRootCause, includesProblem, mayExplain } from './causes.ts';
+import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
+import { checkSettingsAcrossNodes } from './compare.ts';
 import { checkTalosLog, withTalosLogEvidence } from './complaints.ts';
-import { dataChecks } from './data.ts';
-import { etcdClusterChecks } from './etcd-cluster.ts';
-import { otherData } from './etcd-data.ts';
-import { bootstrapCheck, memberChecks } from './etcd-member.ts';
-import { slowEtcdCheck } from './etcd-speed.ts';
+import { checkStorageData } from './data.ts';
+import { runEtcdClusterChecks } from './etcd-cluster.ts';
+import { foreignEtcdDataKey } from './etcd-data.ts';
+import { checkBootstrap, checkEtcdMember } from './etcd-member.ts';
+import { checkEtcdSpeed } from './etcd-speed.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import { collectFindings, isFailure } from './finding.ts';
-import { removedCheck, shutDown, versionCheck } from './history.ts';
-import { kernelChecks } from './kernel.ts';
+import { collectFindings, isPermanentFailure } from './finding.ts';
+import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
+import { checkKernelLog } from './kernel.ts';
 import {
-  diagnosticsCheck,
-  examineKubernetes,
+  checkKubernetesNode,
+  checkNodeObjects,
+  checkPodStartFailures,
+  checkTalosDiagnostics,
   type KubernetesRollback,
-  nodeObjectsCheck,
   type PodWarning,
-  podsCheck,
   withRollbackRemedy,
 } from './kubernetes.ts';
-import { linksCheck } from './links.ts';
-import { logStorms } from './log-storm.ts';
-import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck } from './machine.ts';
-import { getMuteId, isMuted } from './mute.ts';
-import { kubeSpanCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
-import { conditionFindings, lostNodeFindings } from './node-objects.ts';
+import { checkLinks } from './links.ts';
+import { findLogStorms } from './log-storm.ts';
+import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
+import { getMuteId, isFindingMuted } from './mute.ts';
+import { checkKubeSpan, checkNameServers, checkVirtualIp } from './network.ts';
+import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { joined, sameProblems } from './same-problem.ts';
-import { examineServices } from './services.ts';
-import { withoutStarts } from './starting.ts';
-import { staticPodsCheck } from './static-pods.ts';
-import { rebootFindings, stopsCheck } from './stops.ts';
+import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
+import { checkServices } from './services.ts';
+import { withoutTransientFindings } from './starting.ts';
+import { checkStaticPods } from './static-pods.ts';
+import { checkUnexpectedStops, findRebootsInEvents } from './stops.ts';
 import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
-import { eventFindings, jobFindings, stuckPodFindings } from './stuck-pods.ts';
+import { failedJobFindings, stuckPodFindings, warningEventFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
-import { unexplainedIn } from './unexplained.ts';
+import { findUnexplainedProblems } from './unexplained.ts';
 import { withLogEvidence } from './witness.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
-export const checksOfNode = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
-  contactCheck(diagnosed),
-  examineStage(diagnosed),
-  examineServices(diagnosed),
-  examineKubernetes(diagnosed),
-  ...memberChecks(diagnosed),
-  memoryCheck(diagnosed),
-  diagnosticsCheck(diagnosed),
+export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
+  checkTalosApiContact(diagnosed),
+  checkMachineStage(diagnosed),
+  checkServices(diagnosed),
+  checkKubernetesNode(diagnosed),
+  ...checkEtcdMember(diagnosed),
+  checkMemoryUsage(diagnosed),
+  checkTalosDiagnostics(diagnosed),
   fileSystemsCheck(diagnosed),
   volumesCheck(diagnosed),
-  linksCheck(diagnosed),
-  ...clockChecks(diagnosed),
+  checkLinks(diagnosed),
+  ...checkClock(diagnosed),
 ];
 
-export interface ExaminedCluster extends Access {
+export interface DiagnosedCluster extends ClusterAccessState {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly etcd: EtcdSummary;
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
   readonly storage: Loaded<readonly StorageReading[]>;
-  /** The changes are oldest first, and matched to current addresses by `placeChanges`. */
+  /** The changes are oldest first, and matched to current addresses by `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
   /** This is null if there is no Kubernetes upgrade that can be undone. */
   readonly wayBack: KubernetesRollback | null;
@@ -85,18 +85,18 @@ export const runAllNodeChecks = (
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
 ): readonly DoctorCheck[] => [
-  ...checksOfNode({ ...diagnosed, changes: ownChanges }),
-  ...staticPodsCheck(diagnosed),
-  nameServersCheck(diagnosed),
-  kubeSpanCheck(diagnosed, nodes),
-  ...kernelChecks(diagnosed),
+  ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
+  ...checkStaticPods(diagnosed),
+  checkNameServers(diagnosed),
+  checkKubeSpan(diagnosed, nodes),
+  ...checkKernelLog(diagnosed),
   checkTalosLog(diagnosed),
   ...diskHealthChecks(diagnosed),
-  outOfMemoryCheck(diagnosed),
+  checkOutOfMemory(diagnosed),
   // The boot check takes precedence, because the version check advises an upgrade that would delete the working
   // installation.
-  bootDefaultCheck(diagnosed, ownChanges) ?? versionCheck(diagnosed, ownChanges),
-  ...(diagnosed.member ? [slowEtcdCheck(diagnosed)] : []),
+  checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
+  ...(diagnosed.member ? [checkEtcdSpeed(diagnosed)] : []),
 ];
 
 /** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
@@ -108,68 +108,73 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
   ];
 }
 
-const withMore = (check: DoctorCheck, more: readonly DoctorFinding[]): DoctorCheck => ({
+const withExtraFindings = (check: DoctorCheck, more: readonly DoctorFinding[]): DoctorCheck => ({
   ...check,
   findings: [...check.findings, ...more],
 });
 
-function checksOfObjects({
+function runKubernetesChecks({
   diagnosedNodes,
   machines,
   warnings,
   changes,
   now,
   stops,
-}: ExaminedCluster): readonly DoctorCheck[] {
-  const [objects, events] = [lastValue(machines) ?? [], lastValue(warnings) ?? []];
-  const away = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
+}: DiagnosedCluster): readonly DoctorCheck[] {
+  const [objects, events] = [getLastValue(machines) ?? [], getLastValue(warnings) ?? []];
+  const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
-  const stopping = diagnosedNodes.flatMap((diagnosed) => stopsCheck(diagnosed, stops?.get(diagnosed.node.address)));
+  const stopping = diagnosedNodes.flatMap((diagnosed) =>
+    checkUnexpectedStops(diagnosed, stops?.get(diagnosed.node.address)),
+  );
   const isStopping = new Set(collectFindings(stopping).map(({ node }) => node));
-  const ofNodes = events.filter(({ object }) => object.startsWith('Node/'));
+  const nodeEvents = events.filter(({ object }) => object.startsWith('Node/'));
   return [
-    withMore(nodeObjectsCheck(machines, diagnosedNodes), [
-      ...diagnosedNodes.flatMap(conditionFindings),
-      ...lostNodeFindings(objects, diagnosedNodes, now),
+    withExtraFindings(checkNodeObjects(machines, diagnosedNodes), [
+      ...diagnosedNodes.flatMap(findNodeConditionProblems),
+      ...findLostNodes(objects, diagnosedNodes, now),
     ]),
-    withMore(podsCheck(warnings, now), [
-      ...stuckPodFindings(events, away, now),
-      ...eventFindings(events, now),
-      ...jobFindings(events),
+    withExtraFindings(checkPodStartFailures(warnings, now), [
+      ...stuckPodFindings(events, notReady, now),
+      ...warningEventFindings(events, now),
+      ...failedJobFindings(events),
       ...diagnosedNodes
         .filter(({ node }) => !isStopping.has(node.address))
-        .flatMap((diagnosed) => rebootFindings(diagnosed, ofNodes, changes)),
+        .flatMap((diagnosed) => findRebootsInEvents(diagnosed, nodeEvents, changes)),
     ]),
     ...stopping,
   ];
 }
 
 /** Runs every check on every machine and on the cluster as a whole. */
-export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[] {
+export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, etcd, warnings, changes, wayBack } = cluster;
   const nodes = diagnosedNodes.map(({ node }) => node);
   const changesByNode = Map.groupBy(changes, ({ node }) => node);
   return [
-    examineAccess(cluster, diagnosedNodes),
-    examineCertificate(cluster, issuerIn(nodes)),
+    checkClusterAccess(cluster, diagnosedNodes),
+    checkClientCertificate(cluster, findIssuerAddress(nodes)),
     ...diagnosedNodes.flatMap((diagnosed) =>
       // Data that was read before the node stopped responding may be out of date.
-      isSilent(diagnosed.node)
+      isUnresponsive(diagnosed.node)
         ? [
-            removedCheck(diagnosed, changes) ??
-              contactCheck(diagnosed, { ...shutDown(diagnosed, changes), evidence: getIndirectEvidence(diagnosed) }),
+            checkRemovedNode(diagnosed, changes) ??
+              checkTalosApiContact(diagnosed, {
+                ...explainPlannedShutdown(diagnosed, changes),
+                evidence: getIndirectEvidence(diagnosed),
+              }),
           ]
         : runAllNodeChecks(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []).map((check) =>
             withRollbackRemedy(withTalosLogEvidence(check, diagnosed), diagnosed.node, wayBack),
           ),
     ),
-    bootstrapCheck(diagnosedNodes),
-    ...etcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
-    ...settingsChecks(diagnosedNodes),
-    virtualAddressCheck(diagnosedNodes),
-    ...checksOfObjects(cluster),
+    checkBootstrap(diagnosedNodes),
+    ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
+    ...checkSettingsAcrossNodes(diagnosedNodes),
+    checkVirtualIp(diagnosedNodes),
+    ...runKubernetesChecks(cluster),
     ...systemPodChecks(warnings, diagnosedNodes),
-    ...dataChecks(cluster.storage, diagnosedNodes, changes),
+    ...checkStorageData(cluster.storage, diagnosedNodes, changes),
   ];
 }
 
@@ -189,7 +194,7 @@ export interface FindingGroup {
     readonly addresses: readonly string[];
   }[];
   /** These changes happened on the nodes just before the problem, newest first. */
-  readonly before: readonly Happening[];
+  readonly before: readonly RecentChange[];
 }
 
 export interface Diagnosis {
@@ -221,7 +226,7 @@ const maxNoticesQuoted = 2;
 function buildFindingGroups(
   problemChains: readonly CauseWithEffects[],
   notices: readonly DoctorFinding[],
-  cluster: ExaminedCluster,
+  cluster: DiagnosedCluster,
 ): readonly FindingGroup[] {
   const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
   const nameOf = (address: string): string => names.get(address) ?? address;
@@ -233,9 +238,9 @@ function buildFindingGroups(
     nodes: listNodeNames(same),
     addresses: same.flatMap(({ node }) => node ?? []),
   });
-  return sameProblems([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
+  return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
     const [{ name, key, text }] = same;
-    const cause = joined(same, nameOf);
+    const cause = mergeFindings(same, nameOf);
     const { nodes, addresses } = about(same);
     const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
     const quotes = notices
@@ -246,7 +251,7 @@ function buildFindingGroups(
           .join(': '),
       );
     const quoted = [...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text }));
-    const explains = !isProblem(cause) && follows.some(isProblem);
+    const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
     const shown: DoctorFinding = explains ? { ...cause, gravity: 'warning' } : cause;
     return {
       key: JSON.stringify([name, key, text]),
@@ -254,56 +259,60 @@ function buildFindingGroups(
       each: same,
       nodes,
       addresses,
-      before: changesBefore({ cause, addresses }, cluster.changes, cluster.diagnosedNodes, cluster.now),
-      follows: sameProblems(follows, nameOf).map((all) => ({ finding: joined(all, nameOf), ...about(all) })),
+      before: listChangesBeforeProblem({ cause, addresses }, cluster.changes, cluster.diagnosedNodes, cluster.now),
+      follows: groupMatchingFindings(follows, nameOf).map((all) => ({
+        finding: mergeFindings(all, nameOf),
+        ...about(all),
+      })),
     };
   });
 }
 
 /** These missing data replicas are expected to come back. */
-const isRecovering = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblem(one);
+const isRecoveringData = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblemFinding(one);
 
 /** Returns every finding that a start or a restart does not explain. */
-function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]) {
+function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorFinding[]) {
   const explained = new Set(
-    all.filter(({ name, key }) => name === 'etcd-join' || key === otherData).map(({ node }) => node),
+    all.filter(({ name, key }) => name === 'etcd-join' || key === foreignEtcdDataKey).map(({ node }) => node),
   );
   // The etcd service is also down while a member joins, which should not be reported twice.
-  const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
-  const candidates = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
-  const problems = candidates.filter((one) => isProblem(one) && !isApart(one));
-  const rest = unexplainedIn({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
-  const storms = logStorms(cluster.diagnosedNodes, [...problems, ...rest]);
-  return withoutStarts([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
+  const isDuplicate = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
+  const candidates = all.filter((one) => !isRecoveringData(one) && (!isDuplicate(one) || isPermanentFailure(one)));
+  const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
+  const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
+  const storms = findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]);
+  return withoutTransientFindings([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
 }
 
 /** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */
-function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]) {
+function splitMutedFindings(findings: readonly DoctorFinding[], muted: readonly string[]) {
   const isHidden = (one: DoctorFinding): boolean =>
-    isMuted(one, muted) && (!isProblem(one) || muted.includes(getMuteId(one)));
-  const problemChains = traceCauses(findings.filter((one) => !isHidden(one)));
-  const accepted = problemChains.filter(({ cause }) => isMuted(cause, muted));
+    isFindingMuted(one, muted) && (!isProblemFinding(one) || muted.includes(getMuteId(one)));
+  const problemChains = groupByRootCause(findings.filter((one) => !isHidden(one)));
+  const accepted = problemChains.filter(({ cause }) => isFindingMuted(cause, muted));
   const kept = accepted.flatMap(({ follows }) => follows.filter(({ cannotBeMuted }) => cannotBeMuted));
   const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
   const counts = [...Map.groupBy(hidden, ({ name }) => name)].map(([name, same]) => [name, same.length]);
   return {
-    open: [...traceCauses(kept), ...problemChains.filter((one) => !accepted.includes(one))],
+    open: [...groupByRootCause(kept), ...problemChains.filter((one) => !accepted.includes(one))],
     counts: Object.fromEntries(counts) as Diagnosis['muted'],
   };
 }
 
 /** Lists only the problems, without log evidence and without grouping them across nodes. */
-export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly CauseWithEffects[] =>
-  splitMuted(currentFindings(cluster, collectFindings(checksOfCluster(cluster))).left, muted).open.filter(
-    includesProblem,
-  );
+export const listProblems = (cluster: DiagnosedCluster, muted: readonly string[]): readonly CauseWithEffects[] =>
+  splitMutedFindings(
+    collectCurrentFindings(cluster, collectFindings(runClusterChecks(cluster))).left,
+    muted,
+  ).open.filter(includesProblem);
 
-/** Returns the cluster's problems, causes first. See `isMuted` for the format of `muted`. */
-export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
-  const checks = withLogEvidence(checksOfCluster(cluster), cluster.diagnosedNodes);
+/** Returns the cluster's problems, causes first. See `isFindingMuted` for the format of `muted`. */
+export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
+  const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
   const all = collectFindings(checks);
-  const { starting, left } = currentFindings(cluster, all);
-  const { open, counts } = splitMuted(left, muted);
+  const { starting, left } = collectCurrentFindings(cluster, all);
+  const { open, counts } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   return {
     groups: buildFindingGroups(open.filter(includesProblem), notices, cluster),
@@ -312,12 +321,12 @@ export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Di
       [],
       cluster,
     ),
-    problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblem),
+    problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
     muted: counts,
     starting: starting.map(nodeName),
-    recovering: all.filter(isRecovering).map(({ text }) => text),
-    unreadStorage: (lastValue(cluster.storage) ?? [])
-      .filter((system) => storageProblem(system) !== null || getLoadError(cluster.storage) !== null)
+    recovering: all.filter(isRecoveringData).map(({ text }) => text),
+    unreadStorage: (getLastValue(cluster.storage) ?? [])
+      .filter((system) => getStorageReadProblem(system) !== null || getLoadError(cluster.storage) !== null)
       .map(({ title }) => title),
     checks,
   };

@@ -1,43 +1,43 @@
-import { awaitsData, getEtcdService } from '../bootstrap.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { freshStatus, isEtcdApart, wipeEtcdCommand } from '../etcd.ts';
-import { lastValue } from '../loaded.ts';
-import { isSilent } from '../node.ts';
+import { getFreshEtcdStatus, hasEtcdPartition, wipeEtcdCommand } from '../etcd.ts';
+import { getLastValue } from '../loaded.ts';
+import { isUnresponsive } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
-import { type EtcdEntry, etcdEntries } from './etcd-log.ts';
+import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { cleanLine } from './witness-line.ts';
+import { cleanLogLine } from './witness-line.ts';
 
 /** This is the finding key for a member that has the data of another cluster. */
-export const otherData = 'etcd:other-data';
+export const foreignEtcdDataKey = 'etcd:other-data';
 
 /** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
 function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
-  const isApart = isEtcdApart(lastValue(getDetail('volumes')) ?? []);
+  const hasOwnPartition = hasEtcdPartition(getLastValue(getDetail('volumes')) ?? []);
   return {
-    what: isApart ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
-    run: talosctlLine('-n', node.address, ...wipeEtcdCommand(isApart)),
+    what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
+    run: talosctlLine('-n', node.address, ...wipeEtcdCommand(hasOwnPartition)),
   };
 }
 
-const quoting = ({ node }: DiagnosedNode, { line }: EtcdEntry) =>
+const buildLogEvidenceFields = ({ node }: DiagnosedNode, { line }: EtcdLogEntry) =>
   ({
     node: node.address,
     gravity: 'bad',
     opens: { log: 'etcd' },
-    evidence: [{ label: 'etcd log', text: cleanLine(line) }],
+    evidence: [{ label: 'etcd log', text: cleanLogLine(line) }],
   }) as const;
 
 /** A control plane that is switched on with its old data after a restore can never join. */
-export function foreignData(diagnosed: DiagnosedNode): DoctorFinding | null {
-  const entry = etcdEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
+export function findForeignEtcdData(diagnosed: DiagnosedNode): DoctorFinding | null {
+  const entry = getEtcdLogEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
   if (entry === undefined) return null;
   const { what, run } = getWipeInstructions(diagnosed);
   return {
-    ...quoting(diagnosed, entry),
+    ...buildLogEvidenceFields(diagnosed, entry),
     name: 'etcd-member',
-    key: otherData,
+    key: foreignEtcdDataKey,
     text: 'its etcd has the data of another cluster, e.g. from before a restore',
     next: `If etcd was restored on another machine, wipe ${what}, and do not start another old control plane until then. If it was restored here, never wipe it: switch the old control planes off.`,
     run,
@@ -45,25 +45,26 @@ export function foreignData(diagnosed: DiagnosedNode): DoctorFinding | null {
 }
 
 /** Returns the matching log entry with which etcd stopped, unless etcd has served clients since. */
-function endedWith(diagnosed: DiagnosedNode, pattern: RegExp): EtcdEntry | undefined {
+function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEntry | undefined {
   const { node } = diagnosed;
-  const stage = lastValue(node.facts.machineStatus)?.stage;
-  const isMeantToRun = !isSilent(node) && (stage === 'running' || stage === 'booting') && !awaitsData(node);
+  const stage = getLastValue(node.facts.machineStatus)?.stage;
+  const isMeantToRun =
+    !isUnresponsive(node) && (stage === 'running' || stage === 'booting') && !isEtcdWaitingToJoin(node);
   if (!isMeantToRun || getEtcdService(node)?.health === 'OK') return undefined;
-  const entries = etcdEntries(diagnosed);
+  const entries = getEtcdLogEntries(diagnosed);
   const servedAt = entries.findLastIndex(({ message }) => message.includes('ready to serve client requests'));
   return entries.slice(servedAt + 1).findLast(({ message, error }) => pattern.test(`${message} ${error}`));
 }
 
-const isSpared = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
+const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
-function removedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
+function findRemovedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
   const { node, etcd, member } = diagnosed;
-  const entry = endedWith(diagnosed, /permanently removed from the cluster/);
+  const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
   const { what, run } = getWipeInstructions(diagnosed);
-  const base = { ...quoting(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
+  const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (getEtcdService(node)?.state === 'Finished') {
     return [
@@ -76,7 +77,7 @@ function removedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
     ];
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
-  if (!isSpared(diagnosed)) {
+  if (!hasQuorumWithoutMember(diagnosed)) {
     return [{ ...base, text, next: 'Keep its data for now, and get the other members healthy first.' }];
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
@@ -84,13 +85,13 @@ function removedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
 }
 
 /** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
-const damage =
+const damagedDataPattern =
   /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
 
-function damageAdvice(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
+function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
   const { etcd, member } = diagnosed;
   const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
-  if (isSpared(diagnosed) && healthyAddress) {
+  if (hasQuorumWithoutMember(diagnosed) && healthyAddress) {
     const { what, run } = getWipeInstructions(diagnosed);
     const id = etcd.members?.find((one) => one.id === member?.id)?.id;
     return {
@@ -106,22 +107,23 @@ function damageAdvice(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<D
 }
 
 /** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
-export function etcdDataFindings(planes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
-  const damaged = planes.flatMap((diagnosed) => {
-    const entry = freshStatus(diagnosed.node) === null ? endedWith(diagnosed, damage) : undefined;
+export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+  const damaged = controlPlanes.flatMap((diagnosed) => {
+    const entry =
+      getFreshEtcdStatus(diagnosed.node) === null ? findFatalLogEntry(diagnosed, damagedDataPattern) : undefined;
     return entry ? [{ diagnosedNode: diagnosed, entry }] : [];
   });
-  const voters = Math.max(planes.length, planes[0]?.etcd.memberCount ?? 0);
+  const voters = Math.max(controlPlanes.length, controlPlanes[0]?.etcd.memberCount ?? 0);
   const isMajorityLeft = computeQuorum(voters, voters - damaged.length).held;
   return [
-    ...planes.flatMap(removedMember),
+    ...controlPlanes.flatMap(findRemovedMember),
     ...damaged.map(
       ({ diagnosedNode, entry }): DoctorFinding => ({
-        ...quoting(diagnosedNode, entry),
+        ...buildLogEvidenceFields(diagnosedNode, entry),
         name: 'etcd-data',
         key: 'etcd:damaged',
         text: 'etcd cannot start: its database is damaged',
-        ...damageAdvice(diagnosedNode, isMajorityLeft),
+        ...getDamagedDataRemedy(diagnosedNode, isMajorityLeft),
       }),
     ),
   ];

@@ -1,11 +1,11 @@
 import { toCanonicalHost } from '../address.ts';
-import { lastValue } from '../loaded.ts';
-import { toOurClock } from './finding.ts';
-import { oncePerLog } from './kernel-log.ts';
+import { getLastValue } from '../loaded.ts';
+import { toLocalClock } from './finding.ts';
+import { memoizeByLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** A line of etcd's JSON log. A panic is not JSON, so its whole line becomes the message. */
-export interface EtcdEntry {
+export interface EtcdLogEntry {
   readonly line: string;
   /** The time by our clock in ms since the epoch, or null if the line has no time. */
   readonly at: number | null;
@@ -28,9 +28,9 @@ function parseLogFields(line: string): Readonly<Record<string, unknown>> {
 }
 
 /** etcd's log leaves out the leading zeros that talosctl prints. */
-export const fullMemberId = (id: string): string => id.padStart(16, '0');
+export const padMemberId = (id: string): string => id.padStart(16, '0');
 
-function parseEtcdLine(line: string): EtcdEntry {
+function parseEtcdLine(line: string): EtcdLogEntry {
   const fields = parseLogFields(line);
   const text = (name: string): string => (typeof fields[name] === 'string' ? fields[name] : '');
   const error = text('error');
@@ -41,36 +41,39 @@ function parseEtcdLine(line: string): EtcdEntry {
     at: Date.parse(text('ts')) || null,
     message: text('msg'),
     error,
-    peerId: id === '' ? null : fullMemberId(id),
+    peerId: id === '' ? null : padMemberId(id),
     peerHost: peer === '' ? null : toCanonicalHost(peer),
     took: text('took'),
   };
 }
 
-const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(parseEtcdLine));
+const parseEtcdLog = memoizeByLog((lines: readonly string[]) => lines.map(parseEtcdLine));
 
 /** Returns the end of the node's etcd log, oldest first, or an empty list if it was not read. */
-export function etcdEntries({ node, getDetail }: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly EtcdEntry[] {
-  const lines = lastValue(getDetail('etcdLog'));
+export function getEtcdLogEntries({
+  node,
+  getDetail,
+}: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly EtcdLogEntry[] {
+  const lines = getLastValue(getDetail('etcdLog'));
   if (lines === null) return [];
-  const entries = entriesIn(lines);
+  const entries = parseEtcdLog(lines);
   return node.clockDifferenceMs === 0
     ? entries
-    : entries.map((entry) => ({ ...entry, at: toOurClock(node, entry.at) }));
+    : entries.map((entry) => ({ ...entry, at: toLocalClock(node, entry.at) }));
 }
 
 /** A failed connection between a member and a peer. */
-export interface EtcdPeerError extends EtcdEntry {
+export interface EtcdPeerError extends EtcdLogEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
   readonly at: number;
 }
 
-function classifyPeerError({ message, error }: EtcdEntry): EtcdPeerError['kind'] | null {
+function classifyPeerError({ message, error }: EtcdLogEntry): EtcdPeerError['kind'] | null {
   if (`${message} ${error}`.includes('cluster ID mismatch')) return 'other cluster';
-  const isOfCertificate = /\b(tls|x509): /.test(error);
-  if (message.startsWith('rejected connection')) return isOfCertificate ? 'certificate' : null;
+  const isTlsError = /\b(tls|x509): /.test(error);
+  if (message.startsWith('rejected connection')) return isTlsError ? 'certificate' : null;
   if (!/prober detected unhealthy status|failed to reach the peer URL/.test(message)) return null;
-  return isOfCertificate ? 'certificate' : 'unreachable';
+  return isTlsError ? 'certificate' : 'unreachable';
 }
 
 /** etcd repeats a peer error every few seconds for as long as it lasts. */
@@ -78,8 +81,8 @@ const maxPeerErrorAgeMs = 5 * 60_000;
 
 /** Lists recent peer errors, oldest first, except for peers that have reconnected since. */
 export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPeerError[] {
-  const entries = etcdEntries(diagnosed);
-  const backAt = new Map(
+  const entries = getEtcdLogEntries(diagnosed);
+  const reconnectIndexByPeer = new Map(
     entries.flatMap(({ message, peerId }, index) =>
       message.includes('peer became active') ? [[peerId, index] as const] : [],
     ),
@@ -87,7 +90,8 @@ export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPe
   return entries.flatMap((entry, index) => {
     const { at, peerId } = entry;
     const kind = classifyPeerError(entry);
-    const isOver = at === null || diagnosed.now - at > maxPeerErrorAgeMs || index < (backAt.get(peerId) ?? -1);
-    return kind === null || isOver ? [] : [{ ...entry, kind, at }];
+    const isResolved =
+      at === null || diagnosed.now - at > maxPeerErrorAgeMs || index < (reconnectIndexByPeer.get(peerId) ?? -1);
+    return kind === null || isResolved ? [] : [{ ...entry, kind, at }];
   });
 }

@@ -1,52 +1,53 @@
-import { awaitsBootstrap, awaitsData } from '../bootstrap.ts';
+import { isAwaitingBootstrap, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine } from '../command-line.ts';
-import { type EtcdSummary, freshStatus } from '../etcd.ts';
-import type { MemberView } from '../etcd-members.ts';
-import { isCorruptEverywhere, statusNotAllowed } from '../etcd-words.ts';
+import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
+import type { EtcdMemberView } from '../etcd-members.ts';
+import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-words.ts';
 import { hasServiceFailed } from '../health.ts';
-import { getLoadError, lastValue } from '../loaded.ts';
-import { isSilent, roleOfNode } from '../node.ts';
-import { listed } from '../words.ts';
-import { buildAlarmProblem, type EtcdMemberProblem, learnerProblem, memberIllness } from './etcd.ts';
-import { foreignData } from './etcd-data.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
+import { getNodeRole, isUnresponsive } from '../node.ts';
+import { formatNameList } from '../words.ts';
+import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
+import { findForeignEtcdData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { adviceForWait } from './service-waits.ts';
-import { tryAgain } from './unexplained.ts';
+import { getWaitingServiceRemedy } from './service-waits.ts';
+import { tryAgainRemedy } from './unexplained.ts';
 
-const opens = { tab: 'etcd' } as const;
+const etcdTabLink = { tab: 'etcd' } as const;
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
-const joinsWithinMs = 5 * 60_000;
+const joinTimeoutMs = 5 * 60_000;
 
-export const joinsInTime = ({ since }: DoctorFinding, now: number): boolean =>
-  since == null || now - since <= joinsWithinMs;
+export const isWithinJoinTimeout = ({ since }: DoctorFinding, now: number): boolean =>
+  since == null || now - since <= joinTimeoutMs;
 
-const findEtcdService = ({ node }: DiagnosedNode) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
+const findEtcdService = ({ node }: DiagnosedNode) => getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
 
 /** Returns when etcd started preparing to join, or null if it is not preparing. */
-function preparesSince(diagnosed: DiagnosedNode): number | null {
+function getPreparingSince(diagnosed: DiagnosedNode): number | null {
   const service = findEtcdService(diagnosed);
   if (!service || hasServiceFailed(service)) return null;
   return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
 
 /** An etcd that has data starts within this time. */
-const startsWithinMs = 2 * 60_000;
+const etcdStartTimeoutMs = 2 * 60_000;
 
 /** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
-export function bootstrapCheck(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
-  const planes = diagnosedNodes.filter(({ node }) => roleOfNode(node) === 'controlplane');
-  const [first] = planes;
-  const since = Math.max(...planes.map((one) => preparesSince(one) ?? 0));
-  const isOpen = awaitsBootstrap(planes.map(({ node }) => node)) && first && first.now - since > startsWithinMs;
+export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
+  const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
+  const [first] = controlPlanes;
+  const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
+  const needsBootstrap =
+    isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first && first.now - since > etcdStartTimeoutMs;
   return {
     name: 'bootstrap',
     command: 'service etcd',
     state: first ? 'read' : 'not read',
     fine: first ? 'done' : null,
     error: null,
-    findings: !isOpen
+    findings: !needsBootstrap
       ? []
       : [
           {
@@ -57,7 +58,7 @@ export function bootstrapCheck(diagnosedNodes: readonly DiagnosedNode[]): Doctor
             text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
             next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
             run: talosctlLine('-n', first.node.address, 'bootstrap'),
-            opens,
+            opens: etcdTabLink,
             since: since || null,
           },
         ],
@@ -65,11 +66,11 @@ export function bootstrapCheck(diagnosedNodes: readonly DiagnosedNode[]): Doctor
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
-function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
   const { node, member, etcd } = diagnosed;
   const service = findEtcdService(diagnosed);
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
-    return { text: 'its etcd cannot start: it is waiting for its address', ...adviceForWait(service, []) };
+    return { text: 'its etcd cannot start: it is waiting for its address', ...getWaitingServiceRemedy(service, []) };
   }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
   const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
@@ -84,7 +85,7 @@ function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Par
   const blockers = all.filter(({ id, healthy, learner }) => id !== member?.id && (learner || !healthy));
   if (blockers.length > 0) {
     return {
-      next: `etcd may refuse a new member while another is down or still a learner. Fix ${listed(blockers.map(({ name }) => name))} first; remove a member only if its machine is permanently gone.`,
+      next: `etcd may refuse a new member while another is down or still a learner. Fix ${formatNameList(blockers.map(({ name }) => name))} first; remove a member only if its machine is permanently gone.`,
       concerns: blockers.flatMap(({ address }) => address ?? []),
     };
   }
@@ -94,11 +95,11 @@ function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Par
   };
 }
 
-function joinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
+function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
-  const begun = since ?? findEtcdService(diagnosed)?.changedAt ?? null;
-  const isLate = begun !== null && now - begun > joinsWithinMs;
+  const startedAt = since ?? findEtcdService(diagnosed)?.changedAt ?? null;
+  const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
   return {
     name: 'etcd-join',
     key: since === null ? 'etcd:learner' : 'etcd:member',
@@ -111,14 +112,14 @@ function joinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFind
     next: isLate
       ? 'Check its etcd log, and that it and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,
-    opens: since === null ? opens : { tab: 'services' },
-    since: begun,
-    ...(isLate && since !== null && joinAdvice(diagnosed)),
+    opens: since === null ? etcdTabLink : { tab: 'services' },
+    since: startedAt,
+    ...(isLate && since !== null && getJoinRemedy(diagnosed)),
   };
 }
 
 /** Clearing NOSPACE needs a defragmentation of each member's database. etcd refuses to defragment a learner. */
-function spaceCommands({ members }: EtcdSummary): string {
+function formatNoSpaceCommands({ members }: EtcdSummary): string {
   const addresses = (members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
   const defragment = addresses.map((address) => talosctlLine('-n', address, 'etcd', 'defrag'));
   return [
@@ -127,58 +128,61 @@ function spaceCommands({ members }: EtcdSummary): string {
   ].join('\n');
 }
 
-function memberFindings(
+function findMemberProblems(
   diagnosed: DiagnosedNode,
-  { id, standing, reason, alarms, role, silentSince }: MemberView,
+  { id, standing, reason, alarms, role, silentSince }: EtcdMemberView,
 ): readonly DoctorFinding[] {
   const { node, etcd } = diagnosed;
-  const preparing = preparesSince(diagnosed);
+  const preparing = getPreparingSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
-  const about = (
-    { wording: says, ...problem }: EtcdMemberProblem,
+  const toFinding = (
+    { wording, ...problem }: EtcdMemberProblem,
     rest: Pick<DoctorFinding, 'key' | 'opens'>,
   ): DoctorFinding => ({
     ...problem,
     ...rest,
     node: node.address,
     gravity: 'bad',
-    text: problem.name === 'etcd-alarm' ? `etcd ${says}` : `its etcd member ${says}`,
+    text: problem.name === 'etcd-alarm' ? `etcd ${wording}` : `its etcd member ${wording}`,
   });
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) =>
-    about(
+    toFinding(
       {
         ...buildAlarmProblem(alarm, role === 'learner' ? null : node.address),
-        ...(alarm === 'NOSPACE' && { run: spaceCommands(etcd) }),
+        ...(alarm === 'NOSPACE' && { run: formatNoSpaceCommands(etcd) }),
       },
-      { key: `etcd:alarm:${alarm}`, opens },
+      { key: `etcd:alarm:${alarm}`, opens: etcdTabLink },
     ),
   );
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;
-  const foreign = isListed ? null : foreignData(diagnosed);
+  const foreign = isListed ? null : findForeignEtcdData(diagnosed);
   if (foreign) return [...raised, foreign];
-  if (role === 'learner' || preparing !== null) return [...raised, joinFinding(diagnosed, preparing)];
+  if (role === 'learner' || preparing !== null) return [...raised, buildJoinFinding(diagnosed, preparing)];
   if (standing !== 'unhealthy') return raised;
   // If no member has a leader, the quorum finding already reports it.
-  if (freshStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
+  if (getFreshEtcdStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
-  if (awaitsData(node)) return [...raised, { ...joinFinding(diagnosed, 0), since: null }];
-  const problem = memberIllness(reason, freshStatus(node) !== null);
-  const ill = about(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
+  if (isEtcdWaitingToJoin(node)) return [...raised, { ...buildJoinFinding(diagnosed, 0), since: null }];
+  const problem = buildUnhealthyProblem(reason, getFreshEtcdStatus(node) !== null);
+  const unhealthy = toFinding(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
   if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && findEtcdService(diagnosed)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
-    return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, evidenceLogs: [] }];
+    return [
+      ...raised,
+      { ...unhealthy, name: 'unknown', gravity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
+    ];
   }
-  const stranger = { text: problem.wording, next: 'Check its etcd log.' };
+  const unlistedFields = { text: problem.wording, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
-  return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];
+  return [...raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
 }
 
 /** Returns no check for a worker. */
-export function memberChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const { node, member } = diagnosed;
-  if (!member || isSilent(node)) return [];
+  if (!member || isUnresponsive(node)) return [];
   const { standing, reason } = member;
   const isRead = standing === 'healthy' || standing === 'unhealthy';
   return [
@@ -187,8 +191,8 @@ export function memberChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
       command: 'etcd status',
       state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
       fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
-      error: standing === 'not allowed' ? { kind: 'permission', message: statusNotAllowed, hint: null } : null,
-      findings: memberFindings(diagnosed, member),
+      error: standing === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,
+      findings: findMemberProblems(diagnosed, member),
     },
   ];
 }

@@ -1,47 +1,47 @@
-import { isAddress } from '../address.ts';
+import { isIpAddress } from '../address.ts';
 import { getEtcdService } from '../bootstrap.ts';
-import { freshStatus } from '../etcd.ts';
-import { isSilent, nodeName } from '../node.ts';
-import { listed } from '../words.ts';
+import { getFreshEtcdStatus } from '../etcd.ts';
+import { isUnresponsive, nodeName } from '../node.ts';
+import { formatNameList } from '../words.ts';
 import { listKnownHosts } from './compare.ts';
 import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { cleanLine } from './witness-line.ts';
+import { cleanLogLine } from './witness-line.ts';
 
 /** An error that one member keeps logging about another. */
-interface Dispute {
+interface PeerFailure {
   readonly from: DiagnosedNode;
   /** This is undefined if no known control plane has the logged ID or address. */
   readonly to: DiagnosedNode | undefined;
   readonly last: EtcdPeerError;
 }
 
-const isWell = ({ node }: DiagnosedNode): boolean =>
-  (freshStatus(node)?.leaderId ?? null) !== null && getEtcdService(node)?.health !== 'Fail';
+const isEtcdHealthy = ({ node }: DiagnosedNode): boolean =>
+  (getFreshEtcdStatus(node)?.leaderId ?? null) !== null && getEtcdService(node)?.health !== 'Fail';
 
 /** etcd probes every 5 s. Between healthy members, only a repeated and ongoing failure counts. */
-const betweenHealthy = { lastsMs: 4000, agoMs: 90_000 };
+const healthyPeerThresholds = { lastsMs: 4000, agoMs: 90_000 };
 
 /** Checks whether the error may still apply to the peer, and is not caused merely by the peer being down. */
-function concernsNow({ kind, at, error }: EtcdPeerError, to: DiagnosedNode | undefined): boolean {
+function isErrorStillRelevant({ kind, at, error }: EtcdPeerError, to: DiagnosedNode | undefined): boolean {
   if (to === undefined) return true;
   const service = getEtcdService(to.node);
   const isRefused = error.includes('connection refused');
   // The same firewall may keep the endpoint from reaching a machine that responds directly.
-  if (isSilent(to.node)) return to.withoutCredentials === 'configured' && !isRefused;
+  if (isUnresponsive(to.node)) return to.withoutCredentials === 'configured' && !isRefused;
   if (service === undefined) return false;
   const isNewer = at > (service.changedAt ?? 0);
-  if (kind !== 'unreachable') return isNewer || !isWell(to);
+  if (kind !== 'unreachable') return isNewer || !isEtcdHealthy(to);
   const isStuck = service.health === 'Fail' && !isRefused;
   return service.state === 'Running' && (isNewer || isStuck);
 }
 
-function listPeerFailures(from: DiagnosedNode, planes: readonly DiagnosedNode[]): readonly Dispute[] {
+function listPeerFailures(from: DiagnosedNode, controlPlanes: readonly DiagnosedNode[]): readonly PeerFailure[] {
   const findTarget = ({ peerId, peerHost }: EtcdPeerError): DiagnosedNode | undefined =>
-    planes.find(({ member }) => peerId !== null && member?.id === peerId) ??
-    planes.find((one) => peerHost !== null && listKnownHosts(one).includes(peerHost));
-  const errors = listCurrentPeerErrors(from).filter((one) => concernsNow(one, findTarget(one)));
+    controlPlanes.find(({ member }) => peerId !== null && member?.id === peerId) ??
+    controlPlanes.find((one) => peerHost !== null && listKnownHosts(one).includes(peerHost));
+  const errors = listCurrentPeerErrors(from).filter((one) => isErrorStillRelevant(one, findTarget(one)));
   const byPeer = Map.groupBy(errors, (one) => findTarget(one) ?? one.peerHost ?? one.peerId);
   return [...byPeer.values()].flatMap((same) => {
     // A refused certificate also shows as a closed connection, and a timeout does not always name the address.
@@ -52,25 +52,29 @@ function listPeerFailures(from: DiagnosedNode, planes: readonly DiagnosedNode[])
     if (last === undefined) return [];
     const to = findTarget(last);
     const [since, until] = [same[0]?.at ?? 0, same.at(-1)?.at ?? 0];
-    const goesOn = until - since >= betweenHealthy.lastsMs && from.now - until <= betweenHealthy.agoMs;
-    const isReal = goesOn || !isWell(from) || (to !== undefined && !isWell(to));
+    const isOngoing = until - since >= healthyPeerThresholds.lastsMs && from.now - until <= healthyPeerThresholds.agoMs;
+    const isReal = isOngoing || !isEtcdHealthy(from) || (to !== undefined && !isEtcdHealthy(to));
     return to !== from && isReal ? [{ from, to, last }] : [];
   });
 }
 
 /** Returns the failures in which a running member is dialled at an address that no machine has. */
-function movedAmong(disputes: readonly Dispute[], planes: readonly DiagnosedNode[]): readonly Dispute[] {
-  const known = new Set(planes.flatMap(listKnownHosts));
-  const astray = disputes.filter(
+function filterStaleAddressFailures(
+  failures: readonly PeerFailure[],
+  controlPlanes: readonly DiagnosedNode[],
+): readonly PeerFailure[] {
+  const known = new Set(controlPlanes.flatMap(listKnownHosts));
+  const misdirected = failures.filter(
     ({ last: { kind, peerHost } }) =>
-      kind === 'unreachable' && peerHost !== null && isAddress(peerHost) && !known.has(peerHost),
+      kind === 'unreachable' && peerHost !== null && isIpAddress(peerHost) && !known.has(peerHost),
   );
   // Every member dials a machine that is gone, but a member that moved never dials its own old address.
-  const all = new Set(astray.map(({ last }) => last.peerHost));
-  const byCaller = [...Map.groupBy(astray, ({ from }) => from).values()];
+  const all = new Set(misdirected.map(({ last }) => last.peerHost));
+  const byCaller = [...Map.groupBy(misdirected, ({ from }) => from).values()];
   const haveAllMoved =
-    byCaller.length > 1 && byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isWell(from)));
-  return astray.filter(({ to }) => (to ? to.getDetail('addresses').status === 'ok' : haveAllMoved));
+    byCaller.length > 1 &&
+    byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isEtcdHealthy(from)));
+  return misdirected.filter(({ to }) => (to ? to.getDetail('addresses').status === 'ok' : haveAllMoved));
 }
 
 const getName = ({ node }: DiagnosedNode): string => nodeName(node);
@@ -78,70 +82,72 @@ const maxQuotedMembers = 3;
 
 function buildPeerFinding(
   key: string,
-  disputes: readonly Dispute[],
+  failures: readonly PeerFailure[],
   describe: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
 ): readonly DoctorFinding[] {
-  if (disputes.length === 0) return [];
-  const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
-  const ill = involved.filter((one) => !isWell(one));
-  const quoted = [...new Map(disputes.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
+  if (failures.length === 0) return [];
+  const involved = [...new Set(failures.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
+  const unhealthy = involved.filter((one) => !isEtcdHealthy(one));
+  const quoted = [...new Map(failures.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
   return [
     {
       name: 'etcd-peers',
       key: `etcd:peers:${key}`,
       // The finding belongs to a node if only its member is unhealthy, and otherwise to the cluster.
-      node: ill.length === 1 ? (ill[0]?.node.address ?? null) : null,
+      node: unhealthy.length === 1 ? (unhealthy[0]?.node.address ?? null) : null,
       concerns: involved.map(({ node }) => node.address),
-      gravity: ill.length === 0 ? 'warning' : 'bad',
-      ...(ill.length === 0 && { isAlone: true }),
+      gravity: unhealthy.length === 0 ? 'warning' : 'bad',
+      ...(unhealthy.length === 0 && { isAlone: true }),
       ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
       opens: { tab: 'etcd' },
 
       evidence: quoted.map(({ from, last }) => ({
         label: `etcd on ${getName(from)}`,
-        text: cleanLine(last.line),
+        text: cleanLogLine(last.line),
       })),
     },
   ];
 }
 
 /** Returns e.g. "cp3 and the other members" if one of several members is in every failure, and otherwise null. */
-function describeIsolatedMember(disputes: readonly Dispute[]): string | null {
-  const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
-  const common = involved.find((one) => disputes.every(({ from, to }) => from === one || to === one));
+function describeIsolatedMember(failures: readonly PeerFailure[]): string | null {
+  const involved = [...new Set(failures.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
+  const common = involved.find((one) => failures.every(({ from, to }) => from === one || to === one));
   return involved.length > 2 && common ? `${getName(common)} and the other members` : null;
 }
 
 /** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
-export function peerFindings(planes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
-  const disputes = planes.filter(({ node }) => !isSilent(node)).flatMap((one) => listPeerFailures(one, planes));
-  const moved = movedAmong(disputes, planes);
+export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+  const failures = controlPlanes
+    .filter(({ node }) => !isUnresponsive(node))
+    .flatMap((one) => listPeerFailures(one, controlPlanes));
+  const moved = filterStaleAddressFailures(failures, controlPlanes);
   const old = [...new Set(moved.flatMap(({ last }) => last.peerHost ?? []))].toSorted();
   // Anyone can connect with a wrong certificate, so an unknown peer only matters to an unhealthy member.
-  const ofKind = (kind: EtcdPeerError['kind']): readonly Dispute[] =>
-    disputes.filter(
+  const filterByKind = (kind: EtcdPeerError['kind']): readonly PeerFailure[] =>
+    failures.filter(
       (one) =>
         one.last.kind === kind &&
         !moved.includes(one) &&
-        (one.to !== undefined || (kind !== 'unreachable' && one.last.peerId !== null && !isWell(one.from))),
+        (one.to !== undefined || (kind !== 'unreachable' && one.last.peerId !== null && !isEtcdHealthy(one.from))),
     );
-  const blocked = ofKind('unreachable');
+  const blocked = filterByKind('unreachable');
   // A control plane that is not a member has its own finding.
-  const strangers = ofKind('other cluster').filter(({ from, to }) =>
+  const otherCluster = filterByKind('other cluster').filter(({ from, to }) =>
     [from, to ?? from].every(
       ({ etcd, member }) => etcd.list !== 'read' || etcd.members?.some(({ id }) => id === member?.id),
     ),
   );
   return [
     ...buildPeerFinding('moved', moved, () => ({
-      text: `etcd members look for each other at ${listed(old)}, which no control plane has now`,
+      text: `etcd members look for each other at ${formatNameList(old)}, which no control plane has now`,
       next: 'Their data is intact. Give each machine its old address again, in addition to the new one. Once etcd has a quorum, remove the old addresses, one machine at a time: Talos updates the peer URLs.',
     })),
-    ...buildPeerFinding('certificate', ofKind('certificate'), (names) => ({
+    ...buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
       next: 'Check that their clocks are right, that they have the same etcd CA (cluster.etcd.ca), and that they reach each other from their own addresses, without NAT.',
     })),
-    ...buildPeerFinding('cluster', strangers, (names) => ({
+    ...buildPeerFinding('cluster', otherCluster, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,
       next: 'One of them was bootstrapped or restored on its own. Wipe nothing until you know which has the data that you need.',
     })),

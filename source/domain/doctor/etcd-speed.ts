@@ -1,62 +1,62 @@
-import { freshStatus } from '../etcd.ts';
-import { type EtcdEntry, etcdEntries, listCurrentPeerErrors } from './etcd-log.ts';
+import { getFreshEtcdStatus } from '../etcd.ts';
+import { type EtcdLogEntry, getEtcdLogEntries, listCurrentPeerErrors } from './etcd-log.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
-const slow = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
+const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
 
-const units: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
+const msByDurationUnit: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
 
 /** Parses a Go duration such as "181.2ms" or "1.5s". Returns 0 for anything else. */
-function milliseconds(text: string): number {
+function parseDurationMs(text: string): number {
   const [, size = '', unit = ''] = /^([\d.]+)(µs|ms|s|m)/.exec(text) ?? [];
-  return Number(size) * (units[unit] ?? 0) || 0;
+  return Number(size) * (msByDurationUnit[unit] ?? 0) || 0;
 }
 
-const isSlowWrite = ({ message }: EtcdEntry): boolean => message.includes('slow fdatasync');
+const isSlowWrite = ({ message }: EtcdLogEntry): boolean => message.includes('slow fdatasync');
 
 /** Requests that waited for an election end shortly after it. */
-const afterElectionMs = 2000;
+const electionGraceMs = 2000;
 
 const listElectionTimes = (diagnosed: DiagnosedNode): readonly number[] =>
-  etcdEntries(diagnosed).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
+  getEtcdLogEntries(diagnosed).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
 
 /** Ignores requests that waited for a leader or other members, because they say nothing about the disk. */
-function slowEntries(diagnosed: DiagnosedNode): readonly EtcdEntry[] {
+function listSlowEntries(diagnosed: DiagnosedNode): readonly EtcdLogEntry[] {
   const { node, now, etcd } = diagnosed;
-  const entries = etcdEntries(diagnosed);
-  const isLed = (freshStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
-  const isInTouch = isLed && listCurrentPeerErrors(diagnosed).length === 0;
+  const entries = getEtcdLogEntries(diagnosed);
+  const hasLeader = (getFreshEtcdStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
+  const isConnected = hasLeader && listCurrentPeerErrors(diagnosed).length === 0;
   const elections = listElectionTimes(diagnosed);
   return entries.flatMap((entry) => {
     const { at, message } = entry;
-    const took = milliseconds(entry.took);
-    if (at === null || now - at >= slow.withinMs || took < slow.tookMs) return [];
-    const hasWaited = elections.some((one) => one >= at - took - afterElectionMs && one <= at + took);
-    return isSlowWrite(entry) || (message.includes('took too long') && isInTouch && !hasWaited) ? [entry] : [];
+    const took = parseDurationMs(entry.took);
+    if (at === null || now - at >= slowThresholds.withinMs || took < slowThresholds.tookMs) return [];
+    const hasWaited = elections.some((one) => one >= at - took - electionGraceMs && one <= at + took);
+    return isSlowWrite(entry) || (message.includes('took too long') && isConnected && !hasWaited) ? [entry] : [];
   });
 }
 
 /** Every request that waits during a pause logs a line, so overlapping requests count as one pause. */
-function pausesIn(entries: readonly EtcdEntry[]): number {
+function countPauses(entries: readonly EtcdLogEntry[]): number {
   const ends: number[] = [];
   for (const { at, took } of entries.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {
-    if ((at ?? 0) - milliseconds(took) >= (ends.at(-1) ?? 0)) ends.push(at ?? 0);
+    if ((at ?? 0) - parseDurationMs(took) >= (ends.at(-1) ?? 0)) ends.push(at ?? 0);
   }
   return ends.length;
 }
 
-function slowFindings(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'node'>[] {
-  const all = slowEntries(diagnosed);
+function findSlownessProblems(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'node'>[] {
+  const all = listSlowEntries(diagnosed);
   const writes = all.filter(isSlowWrite);
   // A busy processor and a slow network delay requests too, so only slow writes are the disk's fault.
-  const isDisk = pausesIn(writes) >= slow.pauses;
+  const isDisk = countPauses(writes) >= slowThresholds.pauses;
   const entries = isDisk ? writes : all;
-  const [slowest] = entries.toSorted((a, b) => milliseconds(b.took) - milliseconds(a.took));
-  if (!slowest || pausesIn(entries) < slow.pauses) return [];
+  const [slowest] = entries.toSorted((a, b) => parseDurationMs(b.took) - parseDurationMs(a.took));
+  if (!slowest || countPauses(entries) < slowThresholds.pauses) return [];
   // Each election stops all requests.
-  const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slow.withinMs);
+  const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slowThresholds.withinMs);
   return [
     {
       name: 'etcd-slow',
@@ -71,17 +71,17 @@ function slowFindings(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'n
       since: entries[0]?.at ?? null,
       evidence: [
         { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
-        { label: 'etcd log', text: `${pausesIn(entries)} pauses of over ${slow.tookMs} ms` },
+        { label: 'etcd log', text: `${countPauses(entries)} pauses of over ${slowThresholds.tookMs} ms` },
       ],
     },
   ];
 }
 
-export const slowEtcdCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
+export const checkEtcdSpeed = (diagnosed: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'speed of etcd',
     command: 'logs etcd',
     loaded: diagnosed.getDetail('etcdLog'),
-    findings: () => slowFindings(diagnosed),
+    findings: () => findSlownessProblems(diagnosed),
     fine: () => 'fast enough',
   });

@@ -1,41 +1,41 @@
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { type EtcdSummary, type MemberCondition, tooFewRead } from '../etcd.ts';
+import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
 import {
-  adviceOnAlarm,
-  alarmAdvice,
-  alarmPlace,
-  corruptEverywhere,
+  allCorruptRemedy,
   describeEtcd,
+  describeUnknownEtcd,
+  formatAlarmTarget,
+  getAlarmRemedy,
+  getClusterAlarmRemedy,
   isCorruptEverywhere,
-  unknownEtcd,
-  unlisted,
+  noMemberListMessage,
 } from '../etcd-words.ts';
 import type { Failure } from '../failure.ts';
-import { type HealthReason, healthReason } from '../health.ts';
-import { listed } from '../words.ts';
+import { createHealthReason, type HealthReason } from '../health.ts';
+import { formatNameList } from '../words.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
-const opens = { tab: 'etcd' } as const;
+const etcdTabLink = { tab: 'etcd' } as const;
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
-export function etcdUnknown(etcd: EtcdSummary): Failure | null {
+export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
   const { members, list, notAllowed, error } = etcd;
-  const because = (message: string, hint: string | null): Failure => ({
+  const toFailure = (message: string, hint: string | null): Failure => ({
     kind: notAllowed ? 'permission' : 'other',
     message,
     hint,
   });
-  if (notAllowed) return because(unknownEtcd(etcd), 'use a talosconfig with the role os:admin');
-  if (error) return because(unknownEtcd(etcd), error.hint);
+  if (notAllowed) return toFailure(describeUnknownEtcd(etcd), 'use a talosconfig with the role os:admin');
+  if (error) return toFailure(describeUnknownEtcd(etcd), error.hint);
   if (members === null) {
-    return because(
-      unknownEtcd(etcd),
+    return toFailure(
+      describeUnknownEtcd(etcd),
       `list every control plane with -n, or omit -n; if the machine of one is permanently gone: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
     );
   }
-  if (list !== 'read') return because(unlisted, `run: ${talosctlLine('etcd', 'members')}`);
-  const few = tooFewRead(etcd);
-  return few === null ? null : because(few, 'make every control plane respond first');
+  if (list !== 'read') return toFailure(noMemberListMessage, `run: ${talosctlLine('etcd', 'members')}`);
+  const few = describeTooFewRead(etcd);
+  return few === null ? null : toFailure(few, 'make every control plane respond first');
 }
 
 export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
@@ -47,7 +47,7 @@ export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' |
 export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
   name: 'etcd-alarm',
   wording: `alarm ${alarm}`,
-  next: alarmAdvice(alarm),
+  next: getAlarmRemedy(alarm),
   ...(alarm === 'NOSPACE' &&
     address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { does: 'defragment' } }),
 });
@@ -62,9 +62,9 @@ export const learnerProblem: EtcdMemberProblem = {
  * A member without a status may be gone for good. `remove` is the command to remove it, omitted if its machine
  * responds.
  */
-export function memberIllness(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
-  const says = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
-  const problem = { name: 'etcd-member', wording: says } as const;
+export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
+  const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
+  const problem = { name: 'etcd-member', wording } as const;
   if (hasStatus) {
     return { ...problem, next: 'Wait until it catches up; if it does not, check its log.' };
   }
@@ -75,7 +75,7 @@ export function memberIllness(reason: string | null, hasStatus: boolean, remove?
 
 /** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
 interface NamedMemberProblem extends EtcdMemberProblem {
-  readonly member: Pick<MemberCondition, 'id' | 'name' | 'address'>;
+  readonly member: Pick<EtcdMemberCondition, 'id' | 'name' | 'address'>;
   readonly sentence: string;
   /** This has the same sentence without the leading "etcd". */
   readonly reason: HealthReason;
@@ -91,7 +91,7 @@ function nameMemberProblem(
     ...problem,
     member,
     sentence: `etcd ${text}`,
-    reason: healthReason(`${member.id} ${kind}`, text),
+    reason: createHealthReason(`${member.id} ${kind}`, text),
   };
 }
 
@@ -108,12 +108,12 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       const { alarm, memberId } = raised;
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
       const problem = buildAlarmProblem(alarm, 'learner' in member && member.learner ? null : member.address);
-      const next = adviceOnAlarm(raised, etcd);
+      const next = getClusterAlarmRemedy(raised, etcd);
       return nameMemberProblem(
         member,
         { ...problem, next },
         alarm,
-        `${problem.wording} ${alarmPlace(raised, member.name)}`,
+        `${problem.wording} ${formatAlarmTarget(raised, member.name)}`,
       );
     }),
     ...all
@@ -121,35 +121,35 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
         const hasStatus = problem !== 'silent' && problem !== 'not-started';
-        return nameMemberProblem(member, memberIllness(reason, hasStatus, removal(id)), problem);
+        return nameMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
       }),
     ...all.filter(({ learner }) => learner).map((member) => nameMemberProblem(member, learnerProblem, 'learner')),
   ];
 }
 
 /** A restore loses everything since the snapshot, so it is only suggested if members may be gone. */
-export function quorumAdvice(away: readonly string[], areAllRunning = false): string {
+export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = false): string {
   if (areAllRunning) {
     return 'The members still have their data. Check that they can reach each other on port 2380, and read their etcd logs. Do not bootstrap again: that creates a second cluster.';
   }
-  return `Bring ${away.length === 0 ? 'the other control planes' : `etcd on ${listed(away)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
+  return `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
 }
 
-export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
+export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const { members, quorum } = etcd;
-  const ill = (members ?? []).filter(({ healthy }) => !healthy);
-  const away = ill.filter(({ problem }) => problem === 'silent').map(({ name }) => name);
+  const unhealthy = (members ?? []).filter(({ healthy }) => !healthy);
+  const missing = unhealthy.filter(({ problem }) => problem === 'silent').map(({ name }) => name);
   const isReading = etcd.isPending || etcd.list === 'loading';
-  const error = isReading ? null : etcdUnknown(etcd);
+  const error = isReading ? null : explainUnknownEtcdState(etcd);
   const finding: DoctorFinding = {
     name: 'etcd-quorum',
     key: 'etcd:quorum',
     node: null,
     gravity: 'bad',
     text: `etcd has ${describeEtcd(etcd).text}`,
-    next: quorumAdvice(away, away.length === 0 && (etcd.list === 'read' || ill.length > 2)),
-    opens,
-    concerns: ill.flatMap(({ address }) => address ?? []),
+    next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
+    opens: etcdTabLink,
+    concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };
   return {
     name: 'etcd quorum',
@@ -161,32 +161,32 @@ export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
   };
 }
 
-const corruptionOfAll = (): DoctorFinding => ({
+const buildAllCorruptFinding = (): DoctorFinding => ({
   name: 'etcd-data',
   key: 'etcd:corrupt',
   node: null,
   gravity: 'bad',
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
-  next: corruptEverywhere,
+  next: allCorruptRemedy,
   run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
-  opens,
+  opens: etcdTabLink,
 });
 
 /** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
-export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
+export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
   const findings = listEtcdMemberProblems(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
     .map(
-      ({ name, next, sentence, member, wording: says }): DoctorFinding => ({
+      ({ name, next, sentence, member, wording }): DoctorFinding => ({
         name,
-        key: `etcd:${says}:${member.id}`,
+        key: `etcd:${wording}:${member.id}`,
         node: null,
         gravity: 'bad',
         text: sentence,
         next,
-        opens,
+        opens: etcdTabLink,
       }),
     );
-  if (isCorruptEverywhere(etcd)) findings.unshift(corruptionOfAll());
+  if (isCorruptEverywhere(etcd)) findings.unshift(buildAllCorruptFinding());
   return buildCheckIfFound('etcd alarms', 'etcd status', findings);
 }

@@ -2,10 +2,10 @@ import { kubectlLine, talosctlLine } from '../command-line.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { getLoadError, type Loaded } from '../loaded.ts';
-import { isSilent, type NodeRecord } from '../node.ts';
+import { isUnresponsive, type NodeRecord } from '../node.ts';
 
 /** The view that shows more about a finding: a node tab, a service log or a resource. */
-export type FindingPlace =
+export type FindingLink =
   | {
       readonly tab: 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
     }
@@ -13,7 +13,7 @@ export type FindingPlace =
   | { readonly type: string; readonly id: string };
 
 /** An action that talos-tui can run on the affected nodes, after the user confirms it. */
-export type Fix =
+export type FindingFix =
   | { readonly does: 'restart'; readonly service: string }
   | { readonly does: 'delete node'; readonly name: string }
   | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
@@ -52,13 +52,13 @@ export interface DoctorFinding {
   readonly next: string;
   /** These are complete commands for the user to copy, one per line. */
   readonly run?: string;
-  readonly fix?: Fix;
+  readonly fix?: FindingFix;
   /** This finding is never the cause of another one. */
   readonly isAlone?: true;
   /** This marks a crash or a restart loop, which neither a start nor a lost quorum explains. */
   readonly hasFailed?: true;
   readonly cannotBeMuted?: true;
-  readonly opens: FindingPlace;
+  readonly opens: FindingLink;
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
@@ -91,18 +91,18 @@ export function formatReadCommand({ command, node }: Pick<DoctorFinding, 'comman
     : talosctlLine(...words, ...(node === null ? [] : ['-n', node]));
 }
 
-const gravities: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notice'];
+const severityOrder: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notice'];
 
 /** Sorts the most severe findings first. */
-export const byGravity = (a: DoctorFinding, b: DoctorFinding): number =>
-  gravities.indexOf(a.gravity) - gravities.indexOf(b.gravity);
+export const compareBySeverity = (a: DoctorFinding, b: DoctorFinding): number =>
+  severityOrder.indexOf(a.gravity) - severityOrder.indexOf(b.gravity);
 
 /** Returns the evidence, plus a note if the finding's log had no errors. */
-export const evidenceFor = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
+export const listEvidence = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
   cleanLog === undefined ? evidence : [...evidence, { label: cleanLog, text: 'has no recent error' }];
 
 /** Returns true if waiting will not resolve the finding. */
-export const isFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>
+export const isPermanentFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>
   hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && gravity === 'bad');
 
 /** The result of one check of a node or the cluster. */
@@ -132,23 +132,23 @@ export const buildCheckIfFound = (
 export const collectFindings = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
-interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
+interface NodeCheckSpec<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
   findings(value: T): readonly NodeFinding[];
   fine(value: T): string;
 }
 
 /** Converts a time from the machine's clock to this computer's clock. */
-export const toOurClock = ({ clockDifferenceMs }: NodeRecord, at: number | null = null): number | null =>
+export const toLocalClock = ({ clockDifferenceMs }: NodeRecord, at: number | null = null): number | null =>
   at === null ? null : at - clockDifferenceMs;
 
 /** Builds a check by evaluating a value that was read from the node. */
-export function buildNodeCheck<T>(node: NodeRecord, reading: Reading<T>): DoctorCheck {
-  const { name, command, loaded, findings, fine } = reading;
+export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): DoctorCheck {
+  const { name, command, loaded, findings, fine } = spec;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';
   const error = getLoadError(loaded);
-  if (!isRead || isSilent(node)) {
-    const state = loaded.status === 'loading' && !isSilent(node) ? 'reading' : 'not read';
+  if (!isRead || isUnresponsive(node)) {
+    const state = loaded.status === 'loading' && !isUnresponsive(node) ? 'reading' : 'not read';
     return { name, command, state, fine: null, error, findings: [] };
   }
   return {

@@ -1,8 +1,8 @@
 /** `service` also covers pod logs. `event` is the reason and message of a Kubernetes event. */
-type Place = 'kernel' | 'service' | 'event';
+type MessageOrigin = 'kernel' | 'service' | 'event';
 
 /** Healthy clusters log these messages. test/fixtures/matched-words.txt has the exact sources. */
-const harmless: readonly (readonly [place: Place, source: string, words: RegExp])[] = [
+const harmlessMessageRules: readonly (readonly [place: MessageOrigin, source: string, words: RegExp])[] = [
   ['kernel', 'pods that come and go', /\b(?:veth|lxc|cali|cni)\w*[:)]|renamed from|(?:promiscuous|allmulticast) mode/],
   ['kernel', 'containers that start', /^(?:audit|kauditd|overlayfs: )/],
   [
@@ -50,5 +50,5 @@ const harmless: readonly (readonly [place: Place, source: string, words: RegExp]
   ['event', 'the kubelet and the endpoint controller', /InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint/],
 ];
 
-export const isHarmlessIn = (place: Place, text: string): boolean =>
-  harmless.some(([own, , pattern]) => own === place && pattern.test(text));
+export const isHarmlessMessage = (origin: MessageOrigin, text: string): boolean =>
+  harmlessMessageRules.some(([own, , pattern]) => own === origin && pattern.test(text));

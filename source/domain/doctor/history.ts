@@ -1,52 +1,52 @@
 import { toCanonicalHost } from '../address.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import { getNodeIdentity } from '../machine.ts';
-import { isSilent, nodeName } from '../node.ts';
-import { bootedAt } from '../on-the-way.ts';
+import { isUnresponsive, nodeName } from '../node.ts';
+import { getBootTime } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import { isEnding } from './machine.ts';
-import { type DiagnosedNode, silentSince } from './patient.ts';
+import { isGoingDown } from './machine.ts';
+import { type DiagnosedNode, getUnresponsiveSince } from './patient.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
-const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
+const isIgnoredChange = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
 /** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
 const maxChangeDurationMs = 30 * minuteMs;
 
-const awayMs = 10 * minuteMs;
+const maxRestartDowntimeMs = 10 * minuteMs;
 
 /** Checks whether an unresponsive machine reported a restart, or was restarted with talos-tui. */
-export function isAwayToRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
+export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
   const { node, now } = diagnosed;
-  const silent = silentSince(diagnosed) ?? node.contact.since;
+  const silent = getUnresponsiveSince(diagnosed) ?? node.contact.since;
   // Our restart needed a responding machine, so the downtime starts no earlier, even if it was NotReady before.
   const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
-  if (!isSilent(node) || since === null || now - since > awayMs) return false;
-  const isOver = ({ at, end, waits }: PastChange): boolean =>
-    end === 'failed' || (waits && end === 'succeeded') || (bootedAt(node) ?? 0) > at;
+  if (!isUnresponsive(node) || since === null || now - since > maxRestartDowntimeMs) return false;
+  const isFinished = ({ at, end, waits }: PastChange): boolean =>
+    end === 'failed' || (waits && end === 'succeeded') || (getBootTime(node) ?? 0) > at;
   const wasRequested = changes.some(
     (change) =>
       change.node === node.address &&
       change.restarts &&
-      !isOver(change) &&
+      !isFinished(change) &&
       change.at <= since + minuteMs &&
       since - change.at < maxChangeDurationMs,
   );
-  return wasRequested || isEnding(node);
+  return wasRequested || isGoingDown(node);
 }
 
 /** Describes an unresponsive machine that was shut down with talos-tui and has not been switched on since. */
-export function shutDown(
+export function explainPlannedShutdown(
   diagnosed: DiagnosedNode,
   changes: readonly PastChange[],
 ): Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since'> | null {
-  const last = changes.findLast((change) => change.node === diagnosed.node.address && !isHarmless(change));
+  const last = changes.findLast((change) => change.node === diagnosed.node.address && !isIgnoredChange(change));
   if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
-  const since = silentSince(diagnosed);
+  const since = getUnresponsiveSince(diagnosed);
   if (since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs)) return null;
   return {
     text: 'is off: it was shut down with talos-tui',
@@ -60,7 +60,7 @@ export function shutDown(
  * Reports an unresponsive machine whose etcd member or Node object was removed with talos-tui. Returns null for any
  * other machine.
  */
-export function removedCheck(
+export function checkRemovedNode(
   { node, member, etcd, object }: DiagnosedNode,
   changes: readonly PastChange[],
 ): DoctorCheck | null {
@@ -72,9 +72,9 @@ export function removedCheck(
       : change.kind === 'delete node' && change.name === nodeName(node) && object === undefined;
   const last = changes.findLast((change) => change.end !== 'failed' && removes(change));
   if (isMember || etcd.list !== 'read' || last === undefined) return null;
-  const isTyped = node.sources.includes('configuration');
-  const isListed = isTyped || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
-  const file = isTyped ? 'config.json' : 'the talosconfig';
+  const isConfigured = node.sources.includes('configuration');
+  const isListed = isConfigured || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
+  const file = isConfigured ? 'config.json' : 'the talosconfig';
   const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'removed',
@@ -92,17 +92,17 @@ export function removedCheck(
 }
 
 /** These changes determine which Talos version a machine runs. */
-const setsVersion = (change: PastChange): boolean =>
+const isVersionChange = (change: PastChange): boolean =>
   change.kind === 'reset' ? !change.keepsConfiguration : ['upgrade', 'rollback', 'install'].includes(change.kind);
 
 /**
  * Reports a machine that restarted after an upgrade, but runs an older version than the target.
  * @param own - the past changes to this machine
  */
-export function versionCheck({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
-  const version = lastValue(node.facts.version)?.talosVersion ?? null;
-  const startedAt = bootedAt(node);
-  const last = own.findLast(setsVersion);
+export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
+  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+  const startedAt = getBootTime(node);
+  const last = own.findLast(isVersionChange);
   const target = last?.kind === 'upgrade' ? last.version : null;
   // Without a matching ID, the machine may have been reinstalled since.
   const isSameMachine = last?.machine != null && last.machine === getNodeIdentity(node);

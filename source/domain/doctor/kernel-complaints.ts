@@ -21,7 +21,7 @@ export interface KernelErrorRule {
   readonly next: string;
 }
 
-const newerKernel = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
+const kernelRegressionRemedy = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
 
 /** The first matching rule applies. */
 export const kernelErrorRules: readonly KernelErrorRule[] = [
@@ -45,7 +45,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 30,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
-    next: `Turn off its offloads and power saving (EEE, ASPM), and check its firmware. ${newerKernel}`,
+    next: `Turn off its offloads and power saving (EEE, ASPM), and check its firmware. ${kernelRegressionRemedy}`,
   },
   {
     name: 'network-card',
@@ -150,7 +150,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     lingers: true,
     atBoot: true,
     text: () => 'the kernel hit a bug (oops)',
-    next: `Save the kernel log, then reboot the node. ${newerKernel} Otherwise test its memory.`,
+    next: `Save the kernel log, then reboot the node. ${kernelRegressionRemedy} Otherwise test its memory.`,
   },
   {
     name: 'kernel',
@@ -162,7 +162,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     lingers: true,
     atBoot: true,
     text: () => 'a CPU locked up in the kernel',
-    next: `On a virtual machine, check whether the host is overloaded or paused it. ${newerKernel}`,
+    next: `On a virtual machine, check whether the host is overloaded or paused it. ${kernelRegressionRemedy}`,
   },
   {
     name: 'driver',
@@ -235,6 +235,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 30,
     atBoot: true,
     text: (program) => `${program} crashed`,
-    next: `${newerKernel} "invalid opcode" means that the CPU type is too old. If several programs crash, test the memory.`,
+    next: `${kernelRegressionRemedy} "invalid opcode" means that the CPU type is too old. If several programs crash, test the memory.`,
   },
 ];

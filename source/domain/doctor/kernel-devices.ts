@@ -1,35 +1,35 @@
 import type { Disk } from '../disks.ts';
-import { lastValue } from '../loaded.ts';
-import { type KernelMessage, oncePerLog } from './kernel-log.ts';
+import { getLastValue } from '../loaded.ts';
+import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /**
  * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image
  * or a BMC's virtual drive, whose errors are normal.
  */
-export type DiskUse = 'system' | 'data' | 'volume' | 'media';
+export type DiskPurpose = 'system' | 'data' | 'volume' | 'media';
 
-export interface NamedDisk {
+export interface IdentifiedDisk {
   /** The disk's name, e.g. "nvme0n1", or the port, e.g. "ata3", if the disk is unknown. */
   readonly id: string;
-  readonly use: DiskUse;
+  readonly use: DiskPurpose;
   readonly isMounted: boolean;
   /** This is missing if Talos does not currently list the disk. */
   readonly disk?: Disk;
 }
 
 /** Without these volumes, Talos does not run its services. */
-export const systemVolumes: readonly string[] = ['EPHEMERAL', 'STATE', 'ETCD'];
+export const systemVolumeNames: readonly string[] = ['EPHEMERAL', 'STATE', 'ETCD'];
 
 /** Returns "nvme0n1" for "/dev/nvme0n1p4", and "sda" for "sda6". */
-const wholeDisk = (device: string): string =>
+const getParentDiskId = (device: string): string =>
   device
     .replace('/dev/', '')
     .replace(/(?<=\d)p\d+$/, '')
     .replace(/(?<=^(?:[hsv]|xv)d[a-z]+)\d+$/, '');
 
 /** Reads from the log how devices were attached, because they may be gone by now. */
-const parseDeviceAttachments = oncePerLog((messages: readonly KernelMessage[]) => {
+const parseDeviceAttachments = memoizeByLog((messages: readonly KernelMessage[]) => {
   /** This maps a SCSI address such as "5:0:0:1" to a disk name. */
   const names = new Map<string, string>();
   const remote = new Set<string>();
@@ -56,62 +56,64 @@ function findSystemDiskIds(
   disks: readonly Disk[],
 ): ReadonlySet<string> {
   const ids = [
-    lastValue(getDetail('systemDisk')),
-    ...(lastValue(getDetail('volumes')) ?? []).flatMap(({ name, path, device }) =>
-      systemVolumes.includes(name) ? [path, device] : [],
+    getLastValue(getDetail('systemDisk')),
+    ...(getLastValue(getDetail('volumes')) ?? []).flatMap(({ name, path, device }) =>
+      systemVolumeNames.includes(name) ? [path, device] : [],
     ),
-    ...(lastValue(getDetail('mounts')) ?? []).flatMap(({ place, device }) => (place === '/var' ? device : [])),
-  ].flatMap((device) => (device ? wholeDisk(device) : []));
-  const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(wholeDisk(one))));
+    ...(getLastValue(getDetail('mounts')) ?? []).flatMap(({ place, device }) => (place === '/var' ? device : [])),
+  ].flatMap((device) => (device ? getParentDiskId(device) : []));
+  const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(getParentDiskId(one))));
   return new Set([...ids, ...above.map(({ id }) => id)]);
 }
 
-const isOverNetwork = ({ transport, model, busPath }: Disk): boolean =>
+const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
   transport === 'iscsi' || model === 'VIRTUAL-DISK' || /\/session\d|nvme-fabrics/.test(busPath ?? '');
 
 /** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
-export function diskFinder(
+export function createDiskResolver(
   diagnosed: Pick<DiagnosedNode, 'getDetail'>,
   messages: readonly KernelMessage[],
-): (device: string) => NamedDisk {
-  const disks = lastValue(diagnosed.getDetail('disks')) ?? [];
-  const mounts = lastValue(diagnosed.getDetail('mounts')) ?? [];
+): (device: string) => IdentifiedDisk {
+  const disks = getLastValue(diagnosed.getDetail('disks')) ?? [];
+  const mounts = getLastValue(diagnosed.getDetail('mounts')) ?? [];
   const system = findSystemDiskIds(diagnosed, disks);
   const { names, remote, hasLostIscsi } = parseDeviceAttachments(messages);
 
   const listMountPoints = (id: string): readonly string[] =>
-    mounts.filter(({ device }) => wholeDisk(device) === id).map(({ place }) => place);
+    mounts.filter(({ device }) => getParentDiskId(device) === id).map(({ place }) => place);
 
   // The lines about a disk's attachment may already have dropped out of the log.
   const wasRemote = (id: string): boolean =>
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
-  function getPurpose(id: string, disk: Disk | undefined): DiskUse {
+  function getPurpose(id: string, disk: Disk | undefined): DiskPurpose {
     if (system.has(id)) return 'system';
     // A USB port without a disk has some other device.
     if (/^(?:sr|fd|loop|zram)\d|^\d+-/.test(id) || disk?.readOnly || disk?.bytes === 0) return 'media';
-    if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isOverNetwork(disk) : wasRemote(id)))
+    if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
       return 'volume';
-    const places = listMountPoints(id);
-    return places.length > 0 && places.every((place) => place.startsWith('/var/lib/kubelet/')) ? 'volume' : 'data';
+    const mountPoints = listMountPoints(id);
+    return mountPoints.length > 0 && mountPoints.every((place) => place.startsWith('/var/lib/kubelet/'))
+      ? 'volume'
+      : 'data';
   }
 
   return (device) => {
     const id =
       disks.find(({ busPath }) => `${busPath}/`.includes(`/${device}/`))?.id ??
       names.get(device) ??
-      wholeDisk(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
+      getParentDiskId(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
     const disk = disks.find((one) => one.id === id);
     return { id, use: getPurpose(id, disk), isMounted: listMountPoints(id).length > 0, ...(disk && { disk }) };
   };
 }
 
 /** Returns a label such as "system disk nvme0n1". */
-export const diskTitle = ({ id, use }: NamedDisk): string =>
+export const formatDiskLabel = ({ id, use }: IdentifiedDisk): string =>
   use === 'system' ? `system disk ${id}` : use === 'volume' ? `pod volume ${id}` : `disk ${id}`;
 
 /** Returns the model and serial number, which help whoever has to replace the disk. */
-export function diskEvidence({ disk }: NamedDisk): readonly { label: string; text: string }[] {
+export function buildDiskEvidence({ disk }: IdentifiedDisk): readonly { label: string; text: string }[] {
   const text = [disk?.model, disk?.serial && `serial ${disk.serial}`].filter(Boolean).join(', ');
   return text === '' ? [] : [{ label: 'disk', text }];
 }

@@ -1,50 +1,50 @@
-import { lastValue } from '../loaded.ts';
-import type { Level } from '../logs/level.ts';
-import { readLine } from '../logs/line.ts';
-import { isContainer } from '../node.ts';
-import { type NodeFinding, toOurClock } from './finding.ts';
+import { getLastValue } from '../loaded.ts';
+import type { LogLevel } from '../logs/level.ts';
+import { parseLogLine } from '../logs/line.ts';
+import { isContainerNode } from '../node.ts';
+import { type NodeFinding, toLocalClock } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
 export interface KernelMessage {
   /** The time by the machine's clock, in ms since the epoch. */
   readonly at: number;
-  readonly level: Level;
+  readonly level: LogLevel;
   readonly text: string;
   /** The kernel was still probing the hardware, when even healthy machines log errors. */
   readonly isDuringBoot: boolean;
 }
 
 /** Runs `read` once per log, because the doctor re-evaluates the same log whenever the live view changes. */
-export function oncePerLog<Log extends readonly unknown[], T>(read: (log: Log) => T): (log: Log) => T {
-  const known = new WeakMap<readonly unknown[], T>();
+export function memoizeByLog<Log extends readonly unknown[], T>(read: (log: Log) => T): (log: Log) => T {
+  const cache = new WeakMap<readonly unknown[], T>();
   // An unread log is a new empty array each time, so all empty logs share one cache key.
   const empty: readonly unknown[] = [];
   return (log) => {
     const key = log.length === 0 ? empty : log;
-    const value = known.get(key) ?? read(log);
-    known.set(key, value);
+    const value = cache.get(key) ?? read(log);
+    cache.set(key, value);
     return value;
   };
 }
 
-const probingMs = 120_000;
+const hardwareProbeDurationMs = 120_000;
 
 /** Extracts the kernel's own messages from the output of `dmesg`, oldest first. */
-export const parseKernelMessages = oncePerLog((lines: readonly string[]): readonly KernelMessage[] => {
+export const parseKernelMessages = memoizeByLog((lines: readonly string[]): readonly KernelMessage[] => {
   const messages = lines.flatMap((line) => {
     if (!line.startsWith('kern:')) return [];
-    const { time, level, message } = readLine(line, 0);
+    const { time, level, message } = parseLogLine(line, 0);
     return time === null ? [] : { at: time, level, text: message.replaceAll('\\x0a', ' ') };
   });
   // Once the ring buffer has wrapped around, the boot messages are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;
   return messages
-    .map((one) => ({ ...one, isDuringBoot: one.at >= bootAt && one.at - bootAt < probingMs }))
+    .map((one) => ({ ...one, isDuringBoot: one.at >= bootAt && one.at - bootAt < hardwareProbeDurationMs }))
     .toSorted((a, b) => a.at - b.at);
 });
 
-export function ofLastMinutes<T extends KernelMessage>(
+export function filterLastMinutes<T extends KernelMessage>(
   messages: readonly T[],
   minutes: number,
   { node, now }: Pick<DiagnosedNode, 'node' | 'now'>,
@@ -54,12 +54,12 @@ export function ofLastMinutes<T extends KernelMessage>(
 }
 
 /** `at` is by our clock. A container has no messages, because its kernel log belongs to the host. */
-export function kernelMessagesBefore(
+export function listKernelMessagesBefore(
   at: number,
   withinMs: number,
   { node, getDetail }: DiagnosedNode,
 ): readonly KernelMessage[] {
-  const lines = isContainer(node) ? null : lastValue(getDetail('kernelLog'));
+  const lines = isContainerNode(node) ? null : getLastValue(getDetail('kernelLog'));
   const end = at + node.clockDifferenceMs;
   return parseKernelMessages(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
 }
@@ -67,7 +67,7 @@ export function kernelMessagesBefore(
 const episodeGapMs = 6 * 3_600_000;
 
 /** Returns the messages since the last long gap, so that an incident last month does not set the start time. */
-export function lastEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {
+export function getLatestEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {
   const start = messages.findLastIndex(({ at }, index) => at - (messages[index - 1]?.at ?? at) > episodeGapMs);
   return messages.slice(Math.max(0, start));
 }
@@ -91,14 +91,14 @@ export const getKernelMessageSignature = ({ text }: KernelMessage): string =>
 const maxQuotes = 3;
 
 /** Returns the start time and the latest message of the first few signatures, starting with those in `first`. */
-export function quoteKernel(
+export function buildKernelEvidence(
   messages: readonly KernelMessage[],
   { node }: Pick<DiagnosedNode, 'node'>,
   first: readonly KernelMessage[] = [],
 ): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'evidenceLogs'>> {
   const patterns = Map.groupBy(new Set([...first, ...messages]), getKernelMessageSignature);
   return {
-    since: toOurClock(node, messages[0]?.at),
+    since: toLocalClock(node, messages[0]?.at),
     opens: { log: 'kernel' },
     evidenceLogs: [],
     evidence: [...patterns.values()].slice(0, maxQuotes).map((same) => ({

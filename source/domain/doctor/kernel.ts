@@ -1,35 +1,35 @@
 import { listSymptoms } from '../health.ts';
-import { isContainer } from '../node.ts';
+import { isContainerNode } from '../node.ts';
 import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
-import { isHarmlessIn } from './harmless.ts';
+import { isHarmlessMessage } from './harmless.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-complaints.ts';
-import { isAboutDisk, kernelDiskFindings } from './kernel-disks.ts';
+import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import {
+  buildKernelEvidence,
   countOccurrences,
+  filterLastMinutes,
   getKernelMessageSignature,
+  getLatestEpisode,
   type KernelMessage,
-  kernelMessagesBefore,
-  lastEpisode,
-  ofLastMinutes,
-  oncePerLog,
+  listKernelMessagesBefore,
+  memoizeByLog,
   parseKernelMessages,
-  quoteKernel,
 } from './kernel-log.ts';
-import { isMemoryKill, kernelMemoryFindings } from './kernel-memory.ts';
+import { findKernelOomKills, isMemoryKill } from './kernel-memory.ts';
 import type { DiagnosedNode } from './patient.ts';
 
-interface KnownMessage extends KernelMessage {
+interface MatchedKernelMessage extends KernelMessage {
   readonly complaint: KernelErrorRule;
   readonly subject: string;
 }
 
 const [warning, error, critical] = [3, 4, 5];
 
-const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessIn('kernel', text);
+const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessMessage('kernel', text);
 
 /** Groups known messages by rule and subject, and unknown messages by signature. */
-const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
-  const known: KnownMessage[] = [];
+const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
+  const known: MatchedKernelMessage[] = [];
   const unknown: KernelMessage[] = [];
   for (const message of messages) {
     const complaint = kernelErrorRules.find(({ words }) => words.test(message.text));
@@ -37,7 +37,7 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
       const subject = complaint.words.exec(message.text)?.slice(1).find(Boolean) ?? '';
       if (complaint.atBoot || !message.isDuringBoot) known.push({ ...message, complaint, subject });
     } else if (message.level >= warning && !message.isDuringBoot) {
-      if (![isKernelNoise, isAboutDisk, isMemoryKill].some((is) => is(message))) unknown.push(message);
+      if (![isKernelNoise, isDiskMessage, isMemoryKill].some((is) => is(message))) unknown.push(message);
     }
   }
   return {
@@ -46,50 +46,57 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   };
 });
 
-const hasSigns = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
+const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
 
-function knownFinding(key: string, all: readonly KnownMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function evaluateKnownError(
+  key: string,
+  all: readonly MatchedKernelMessage[],
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
   const [first] = all;
   if (!first) return [];
   const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
-  const isIll = hasSigns(diagnosed);
-  const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, diagnosed);
+  const isUnhealthy = hasSymptoms(diagnosed);
+  const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   if (countOccurrences(recent) < times) return [];
   // An event from hours ago is worth reporting, but must not be blamed for a current problem.
-  const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
-  const isBroken = countOccurrences(ofLastMinutes(all, minutes, diagnosed)) >= problemTimes;
+  const explains = !isAlone && filterLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
+  const isBroken = countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
   return [
     {
       name,
       key: `kernel:${key}`,
-      gravity: explains && isIll ? 'bad' : isBroken ? 'warning' : 'notice',
+      gravity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
       ...(first.complaint.key === 'oops' && { cannotBeMuted: true }),
       ...(!explains && { isAlone: true }),
       text: text(first.subject),
       next,
-      ...quoteKernel(lastEpisode(all), diagnosed),
+      ...buildKernelEvidence(getLatestEpisode(all), diagnosed),
     },
   ];
 }
 
 /** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
-function isStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
+function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
   const level = same.at(-1)?.level ?? 0;
-  if (level >= critical) return ofLastMinutes(same, 60, diagnosed).length > 0;
-  if (ofLastMinutes(same, 10, diagnosed).length === 0) return false;
-  const recent = ofLastMinutes(same, 30, diagnosed);
-  if (level === error) return countOccurrences(recent) >= (hasSigns(diagnosed) ? 3 : 5) || recent.length >= 50;
-  return countOccurrences(recent) >= 10 && recent.length >= (hasSigns(diagnosed) ? 10 : 30);
+  if (level >= critical) return filterLastMinutes(same, 60, diagnosed).length > 0;
+  if (filterLastMinutes(same, 10, diagnosed).length === 0) return false;
+  const recent = filterLastMinutes(same, 30, diagnosed);
+  if (level === error) return countOccurrences(recent) >= (hasSymptoms(diagnosed) ? 3 : 5) || recent.length >= 50;
+  return countOccurrences(recent) >= 10 && recent.length >= (hasSymptoms(diagnosed) ? 10 : 30);
 }
 
 /** The full message is still shown in the evidence. */
 const truncateHeadline = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
 /** Returns one finding for all storms, because one fault usually logs several different lines. */
-function stormFindings(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findMessageStorms(
+  patterns: Iterable<readonly KernelMessage[]>,
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
   const storms = [...patterns]
-    .filter((same) => isStorm(same, diagnosed))
-    .map(lastEpisode)
+    .filter((same) => isMessageStorm(same, diagnosed))
+    .map(getLatestEpisode)
     .toSorted((a, b) => (b[0]?.level ?? 0) - (a[0]?.level ?? 0) || b.length - a.length);
   const [worst] = storms;
   // The first message stays the same from one reading to the next.
@@ -108,27 +115,30 @@ function stormFindings(patterns: Iterable<readonly KernelMessage[]>, diagnosed: 
       isAlone: true,
       text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
       next: 'If something does not work, check the device or driver that the message names.',
-      ...quoteKernel(storms.flat(), diagnosed),
+      ...buildKernelEvidence(storms.flat(), diagnosed),
     },
   ];
 }
 
 /** This captures the driver and the address of a PCI device. */
-const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
+const pciDevicePattern = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
 /** `dev_err_probe` prints "error -ENODEV: " before the reason. */
-const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
+const driverFailurePattern = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
 /** These drivers fail on many healthy machines, which need none of them. */
-const dispensable = /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
+const optionalDriverPattern =
+  /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
 
-const failedDriversIn = oncePerLog((messages: readonly KernelMessage[]) => {
-  const failures = messages.filter(({ text, level }) => level >= error && ofDevice.test(text) && gaveUp.test(text));
-  return Map.groupBy(failures, ({ text }) => ofDevice.exec(text)?.[1] ?? '');
+const groupFailuresByDriver = memoizeByLog((messages: readonly KernelMessage[]) => {
+  const failures = messages.filter(
+    ({ text, level }) => level >= error && pciDevicePattern.test(text) && driverFailurePattern.test(text),
+  );
+  return Map.groupBy(failures, ({ text }) => pciDevicePattern.exec(text)?.[1] ?? '');
 });
 
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
-const driverFindings = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] =>
-  [...failedDriversIn(messages)]
-    .filter(([driver]) => !dispensable.test(driver))
+const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] =>
+  [...groupFailuresByDriver(messages)]
+    .filter(([driver]) => !optionalDriverPattern.test(driver))
     .map(([driver, failures]) => {
       const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
       const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
@@ -142,38 +152,40 @@ const driverFindings = (messages: readonly KernelMessage[], diagnosed: Diagnosed
           firmware.length > 0
             ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
             : 'Check the device, its BIOS settings and the kernel log. If you do not need the device, mute this problem.',
-        ...quoteKernel(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
+        ...buildKernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
       };
     });
 
-function kernelFindings(lines: readonly string[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const messages = parseKernelMessages(lines);
-  const { known, unknown } = sortMessages(messages);
+  const { known, unknown } = classifyMessages(messages);
   return [
-    ...kernelDiskFindings(messages, diagnosed),
-    ...kernelMemoryFindings(messages, diagnosed),
-    ...[...known].flatMap(([key, all]) => knownFinding(key, all, diagnosed)),
-    ...driverFindings(messages, diagnosed),
-    ...stormFindings(unknown.values(), diagnosed),
+    ...findKernelDiskProblems(messages, diagnosed),
+    ...findKernelOomKills(messages, diagnosed),
+    ...[...known].flatMap(([key, all]) => evaluateKnownError(key, all, diagnosed)),
+    ...findFailedDrivers(messages, diagnosed),
+    ...findMessageStorms(unknown.values(), diagnosed),
   ];
 }
 
 /** A program only gets an error number, while the kernel logs the reason. `at` is by our clock. */
-export function kernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<NodeFinding['evidence']> {
-  const errors = kernelMessagesBefore(at, 10_000, diagnosed).filter((one) => one.level >= error && !isKernelNoise(one));
-  return quoteKernel(errors.slice(-2), diagnosed).evidence;
+export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<NodeFinding['evidence']> {
+  const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
+    (one) => one.level >= error && !isKernelNoise(one),
+  );
+  return buildKernelEvidence(errors.slice(-2), diagnosed).evidence;
 }
 
 /** Containers are skipped, because their kernel log belongs to the host. */
-export const kernelChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
-  isContainer(diagnosed.node)
+export const checkKernelLog = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+  isContainerNode(diagnosed.node)
     ? []
     : [
         buildNodeCheck(diagnosed.node, {
           name: 'kernel log',
           command: 'dmesg',
           loaded: diagnosed.getDetail('kernelLog'),
-          findings: (lines) => kernelFindings(lines, diagnosed),
+          findings: (lines) => findKernelProblems(lines, diagnosed),
           fine: () => 'no errors',
         }),
       ];

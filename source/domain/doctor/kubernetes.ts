@@ -2,36 +2,40 @@ import { toCanonicalHost } from '../address.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { type Loaded, lastValue } from '../loaded.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { getKubernetesVersion } from '../node-facts.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
-import { counted } from '../words.ts';
+import { pluralize } from '../words.ts';
 import {
   buildNodeCheck,
   type DoctorCheck,
   type DoctorFinding,
-  type FindingPlace,
+  type FindingLink,
   type NodeFinding,
-  toOurClock,
+  toLocalClock,
 } from './finding.ts';
-import { type DiagnosedNode, notReadySince } from './patient.ts';
+import { type DiagnosedNode, getNotReadySince } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
-import { cleanLine, cleanMessage } from './witness-line.ts';
+import { cleanLogLine, cleanMessage } from './witness-line.ts';
 
 /** The kubelet logs these errors while no pod network is installed. */
-const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
+const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;
 
 type KubernetesCheckInput = Pick<DiagnosedNode, 'node' | 'getDetail' | 'object'>;
 
 /** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
-const cannotReport = /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
-const hangs = /deadline exceeded|Client\.Timeout|use of closed network connection/;
+const reportFailurePattern =
+  /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
+const hungRequestPattern = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
-function cutOff(line: string, { object }: KubernetesCheckInput): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
+function describeCutOffKubelet(
+  line: string,
+  { object }: KubernetesCheckInput,
+): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
-  return object !== undefined && hangs.test(line)
+  return object !== undefined && hungRequestPattern.test(line)
     ? {
         text,
         next: 'The API server responds to others, so restart the kubelet. If that does not help, check the network between this node and the control plane.',
@@ -43,11 +47,11 @@ function cutOff(line: string, { object }: KubernetesCheckInput): Pick<NodeFindin
       };
 }
 
-function readyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
-  const since = notReadySince(diagnosed);
-  const log = lastValue(diagnosed.getDetail('kubeletLog')) ?? [];
-  const line = log.findLast((one) => withoutNetwork.test(one) || cannotReport.test(one));
-  if (line === undefined || !withoutNetwork.test(line)) {
+function buildNotReadyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
+  const since = getNotReadySince(diagnosed);
+  const log = getLastValue(diagnosed.getDetail('kubeletLog')) ?? [];
+  const line = log.findLast((one) => missingCniPattern.test(one) || reportFailurePattern.test(one));
+  if (line === undefined || !missingCniPattern.test(line)) {
     return {
       name: 'kubernetes',
       key: 'kubernetes',
@@ -56,7 +60,7 @@ function readyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
       next: 'Check the kubelet log.',
       opens: { log: 'kubelet' },
       since,
-      ...(line !== undefined && cutOff(line, diagnosed)),
+      ...(line !== undefined && describeCutOffKubelet(line, diagnosed)),
     };
   }
   return {
@@ -67,12 +71,15 @@ function readyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
     next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
     opens: { log: 'kubelet' },
     since,
-    evidence: [{ label: 'kubelet', text: cleanLine(line) }],
+    evidence: [{ label: 'kubelet', text: cleanLogLine(line) }],
     evidenceLogs: [],
   };
 }
 
-function nodeFindings(diagnosed: KubernetesCheckInput, status: KubernetesNode | null): readonly NodeFinding[] {
+function findNodeStatusProblems(
+  diagnosed: KubernetesCheckInput,
+  status: KubernetesNode | null,
+): readonly NodeFinding[] {
   if (status === null) return [];
   const cordoned: NodeFinding = {
     name: 'cordon',
@@ -83,15 +90,15 @@ function nodeFindings(diagnosed: KubernetesCheckInput, status: KubernetesNode | 
     run: kubectlLine('uncordon', status.name),
     opens: { tab: 'overview' },
   };
-  return [...(status.ready ? [] : [readyFinding(diagnosed)]), ...(status.cordoned ? [cordoned] : [])];
+  return [...(status.ready ? [] : [buildNotReadyFinding(diagnosed)]), ...(status.cordoned ? [cordoned] : [])];
 }
 
-export const examineKubernetes = (diagnosed: KubernetesCheckInput): DoctorCheck =>
+export const checkKubernetesNode = (diagnosed: KubernetesCheckInput): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',
     loaded: diagnosed.node.facts.kubernetes,
-    findings: (status) => nodeFindings(diagnosed, status),
+    findings: (status) => findNodeStatusProblems(diagnosed, status),
     fine: (status) => (status === null ? 'not registered' : 'Ready'),
   });
 
@@ -102,7 +109,7 @@ export interface KubernetesRollback {
 }
 
 /** A Kubernetes upgrade may have caused findings about the kubelet or a static pod. */
-export const isOfKubernetes = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
+export const isKubernetesComponent = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
   key === 'service:kubelet' || key.startsWith('static-pod:');
 
 /** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
@@ -111,13 +118,13 @@ export function withRollbackRemedy(
   node: NodeRecord,
   wayBack: KubernetesRollback | null,
 ): DoctorCheck {
-  if (!wayBack || !check.findings.some(isOfKubernetes)) return check;
+  if (!wayBack || !check.findings.some(isKubernetesComponent)) return check;
   const { from, to } = wayBack;
   const version = getKubernetesVersion(node);
   // The kubelets are upgraded last.
   const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
-    isOfKubernetes(one) && isNew(one)
+    isKubernetesComponent(one) && isNew(one)
       ? {
           ...one,
           next: `${one.next} Or go back to the previous Kubernetes version.`,
@@ -129,8 +136,8 @@ export function withRollbackRemedy(
 }
 
 /** Returns extra advice for Talos' own diagnostics. The IDs come from machined's diagnostics/diagnostic.go. */
-const knownDiagnostics = (): Readonly<
-  Record<string, { readonly name: FindingName; readonly opens: FindingPlace; readonly next: string }>
+const getKnownDiagnostics = (): Readonly<
+  Record<string, { readonly name: FindingName; readonly opens: FindingLink; readonly next: string }>
 > => ({
   'kubelet-csr': {
     name: 'kubelet-certificate',
@@ -144,9 +151,9 @@ const knownDiagnostics = (): Readonly<
   },
 });
 
-function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFinding {
+function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFinding {
   const { id, message, details, since } = diagnostic;
-  const known = knownDiagnostics()[id];
+  const known = getKnownDiagnostics()[id];
   const documentation = getDiagnosticDocsUrl(diagnostic);
   const more = documentation === null ? '' : `See ${documentation}`;
   return {
@@ -158,17 +165,17 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFindin
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
     // No log needs to be read, because Talos has already explained the problem.
     evidenceLogs: [],
-    since: toOurClock(node, since),
+    since: toLocalClock(node, since),
     evidence: [{ label: 'ID', text: id }, ...details.map((text) => ({ label: 'details', text }))],
   };
 }
 
-export const diagnosticsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
+export const checkTalosDiagnostics = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'Talos’ own checks',
     command: 'get diagnostics',
     loaded: getDetail('diagnostics'),
-    findings: (diagnostics) => diagnostics.map((one) => diagnosticFinding(one, node)),
+    findings: (diagnostics) => diagnostics.map((one) => diagnosticToFinding(one, node)),
     fine: () => 'nothing found',
   });
 
@@ -177,12 +184,12 @@ type NodeObject = Pick<KubernetesMachine, 'name' | 'ready' | 'changedAt'> &
   Partial<Pick<KubernetesMachine, 'addresses'>>;
 
 /** Finds Node objects left over from a machine's earlier name. The result is keyed by that name. */
-export function formerNames(
+export function findStaleNodeObjects(
   objects: readonly NodeObject[],
   nodes: readonly NodeRecord[],
 ): ReadonlyMap<string, DoctorFinding> {
   const entries = nodes.flatMap((node) => {
-    const name = lastValue(node.facts.kubernetes)?.name;
+    const name = getLastValue(node.facts.kubernetes)?.name;
     const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
     return objects
       .filter((object) => name !== undefined && object.name !== name && !object.ready)
@@ -206,19 +213,19 @@ export function formerNames(
   return new Map(entries);
 }
 
-export function nodeObjectsCheck(
+export function checkNodeObjects(
   machines: Loaded<readonly KubernetesMachine[]>,
   diagnosedNodes: readonly DiagnosedNode[],
 ): DoctorCheck {
-  const list = lastValue(machines);
+  const list = getLastValue(machines);
   return {
     name: 'Node objects',
     command: 'kubectl get nodes',
     state: list !== null ? 'read' : machines.status === 'loading' ? 'reading' : 'not read',
-    fine: list === null ? null : counted(list.length, 'node'),
+    fine: list === null ? null : pluralize(list.length, 'node'),
     error: 'error' in machines ? machines.error : null,
     findings: [
-      ...formerNames(
+      ...findStaleNodeObjects(
         list ?? [],
         diagnosedNodes.map(({ node }) => node),
       ).values(),
@@ -275,21 +282,21 @@ const podEventRules: readonly (readonly [
 ];
 
 /** Only a valid name may appear in a command that the user copies. */
-const isName = /^[a-z\d-]+$/;
+const validNamespacePattern = /^[a-z\d-]+$/;
 
 /** Unknown times sort last. */
-const earliest = (a: number | null, b: number | null): number =>
+const compareEarliestFirst = (a: number | null, b: number | null): number =>
   (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY) || 0;
 
 /** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
-const triesAgainMs = 20 * 60_000;
+const maxEventAgeMs = 20 * 60_000;
 
 /** Returns one finding for each namespace and reason. */
-export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
+export function checkPodStartFailures(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
   // The events of a pod outlive it, so only its status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
-    lastAt == null || (now - lastAt < triesAgainMs && !object.startsWith('Pod/'));
-  const list = lastValue(warnings)?.filter(isCurrent) ?? null;
+    lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
+  const list = getLastValue(warnings)?.filter(isCurrent) ?? null;
   const findings = podEventRules.flatMap(([pattern, common, text, command]) => {
     const byNamespace = Map.groupBy(
       (list ?? []).filter(({ message }) => pattern.test(message)),
@@ -303,9 +310,9 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
         namespace,
         gravity: 'warning',
         text: text(namespace),
-        ...(command && isName.test(namespace) && { run: command(namespace) }),
+        ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
         opens: { tab: 'containers' },
-        since: events.map(({ at }) => at).sort(earliest)[0] ?? null,
+        since: events.map(({ at }) => at).sort(compareEarliestFirst)[0] ?? null,
         evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
           .slice(0, 3)
           .map((text) => ({ label: 'event', text: cleanMessage(text) })),

@@ -1,18 +1,18 @@
-import { lastValue } from '../loaded.ts';
-import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
-import { listed } from '../words.ts';
+import { getLastValue } from '../loaded.ts';
+import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
+import { formatNameList } from '../words.ts';
 import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
-import type { DiagnosedNode, WantedLink } from './patient.ts';
+import type { DiagnosedNode, LinkSpec } from './patient.ts';
 
-const opens = { tab: 'network' } as const;
+const networkTabLink = { tab: 'network' } as const;
 
-const isPort = (link: Link): boolean => !isVirtualLink(link) && link.kind === '';
+const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
 
 /** A down port only matters if it has an address, unlike a spare one. Failed auto-negotiation ends in half duplex. */
-function portFindings(links: readonly Link[], { getDetail }: DiagnosedNode): readonly NodeFinding[] {
-  const addresses = (lastValue(getDetail('addresses')) ?? []).filter(({ scope }) => scope === 'global');
-  const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens } as const;
-  return links.filter(isPort).flatMap((link): readonly NodeFinding[] => {
+function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): readonly NodeFinding[] {
+  const addresses = (getLastValue(getDetail('addresses')) ?? []).filter(({ scope }) => scope === 'global');
+  const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens: networkTabLink } as const;
+  return links.filter(isPhysicalPort).flatMap((link): readonly NodeFinding[] => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
     if (own && isLinkUp(link) === false) {
@@ -29,7 +29,7 @@ function portFindings(links: readonly Link[], { getDetail }: DiagnosedNode): rea
 }
 
 /** A port may have no cable, but a bond member should have one. */
-function bondFindings(links: readonly Link[]): readonly NodeFinding[] {
+function findDownBondMembers(links: readonly NetworkLink[]): readonly NodeFinding[] {
   const bondNameByIndex = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
   return links
     .filter((link) => link.masterIndex !== null && isLinkUp(link) === false)
@@ -38,17 +38,17 @@ function bondFindings(links: readonly Link[]): readonly NodeFinding[] {
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
-      return [{ name: 'bond', key: `link:${name}`, gravity: 'warning', text, next, opens }];
+      return [{ name: 'bond', key: `link:${name}`, gravity: 'warning', text, next, opens: networkTabLink }];
     });
 }
 
-const vxlanBytes = 50;
+const vxlanOverheadBytes = 50;
 
 /** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
-function mtuFindings(links: readonly Link[]): readonly NodeFinding[] {
+function findMtuMismatch(links: readonly NetworkLink[]): readonly NodeFinding[] {
   const outer = links.find(({ name }) => name === 'kubespan')?.mtu;
   const overlay = links.find(({ name }) => name === 'flannel.1' || name === 'vxlan.calico');
-  if (!outer || !overlay?.mtu || overlay.mtu + vxlanBytes <= outer) return [];
+  if (!outer || !overlay?.mtu || overlay.mtu + vxlanOverheadBytes <= outer) return [];
   return [
     {
       name: 'mtu',
@@ -56,17 +56,17 @@ function mtuFindings(links: readonly Link[]): readonly NodeFinding[] {
       gravity: 'notice',
       isAlone: true,
       text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
-      next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanBytes} or less. Talos 1.14 does that for its own Flannel.`,
-      opens,
+      next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
+      opens: networkTabLink,
     },
   ];
 }
 
 /** Finds configured links that the machine does not have, usually because a new kernel renamed them. */
-function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): readonly NodeFinding[] {
+function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpec[]): readonly NodeFinding[] {
   const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
-  const physical = links.filter(isPort).map(({ name }) => name);
-  return wanted
+  const physical = links.filter(isPhysicalPort).map(({ name }) => name);
+  return specs
     .filter(({ name, isPhysical, layer }) => isPhysical && layer === 'configuration' && !known.has(name))
     .map(({ name }) => ({
       name: 'link',
@@ -74,21 +74,21 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
       gravity: 'warning',
       text: `has no link ${name}, which its configuration sets up`,
       next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
-      opens,
-      evidence: [{ label: 'its links', text: listed(physical) }],
+      opens: networkTabLink,
+      evidence: [{ label: 'its links', text: formatNameList(physical) }],
     }));
 }
 
-export const linksCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
+export const checkLinks = (diagnosed: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'links',
     command: 'get links',
     loaded: diagnosed.getDetail('links'),
     findings: (links) => [
-      ...missingLinks(links, lastValue(diagnosed.getDetail('wantedLinks')) ?? []),
-      ...bondFindings(links),
-      ...portFindings(links, diagnosed),
-      ...mtuFindings(links),
+      ...findMissingLinks(links, getLastValue(diagnosed.getDetail('wantedLinks')) ?? []),
+      ...findDownBondMembers(links),
+      ...findPortProblems(links, diagnosed),
+      ...findMtuMismatch(links),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

@@ -1,80 +1,80 @@
 import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { lastValue } from '../loaded.ts';
-import { containerParts, isUsableName } from '../logs/source.ts';
-import { roleOfNode } from '../node.ts';
-import { bootedAt, freshBoot } from '../on-the-way.ts';
-import { isRunning } from '../tabs/containers.ts';
+import { getLastValue } from '../loaded.ts';
+import { isSafeLogName, parseContainerId } from '../logs/source.ts';
+import { getNodeRole } from '../node.ts';
+import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
+import { isContainerRunning } from '../tabs/containers.ts';
 import type { DoctorFinding } from './finding.ts';
-import { isHarmlessIn } from './harmless.ts';
-import { oncePerLog } from './kernel-log.ts';
+import { isHarmlessMessage } from './harmless.ts';
+import { memoizeByLog } from './kernel-log.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { findRecurrence, kindOfMessage, type Recurrence } from './recurring.ts';
+import { findRecurrence, getMessageSignature, type Recurrence } from './recurring.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNetworkWorkload, isSystemPod } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
 import { parseEvidenceLine } from './witness-line.ts';
-import { findKeyErrorLines, joinValues } from './witness-words.ts';
+import { findKeyErrorLines, joinMultilineValues } from './witness-words.ts';
 
 /** These errors concern a single application or request. A missing CNI config is already reported as NotReady. */
-const ordinary =
+const routineErrorPattern =
   /CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
 
 /** Groups warnings and errors by message, largest group first. */
-const groupLogErrors = oncePerLog((lines: readonly string[]) => {
-  const logErrors = joinValues(lines).flatMap((line) => {
+const groupLogErrors = memoizeByLog((lines: readonly string[]) => {
+  const logErrors = joinMultilineValues(lines).flatMap((line) => {
     const { level, time, message } = parseEvidenceLine(line, 0);
     const pod = /(?:"pod":(?:\{"name":)?| pod=)"([^"]+)"/.exec(line)?.[1];
-    return level < 3 || time === null || ordinary.test(line) || isHarmlessIn('service', line)
+    return level < 3 || time === null || routineErrorPattern.test(line) || isHarmlessMessage('service', line)
       ? []
       : { line, level, time, message, pod };
   });
   // Also group by the final reason, because CoreDNS names a different host in each line.
   const kinds = [
-    Map.groupBy(logErrors, ({ message }) => kindOfMessage(message)),
-    Map.groupBy(logErrors, ({ message }) => kindOfMessage(message.split(': ').at(-1) ?? '')),
+    Map.groupBy(logErrors, ({ message }) => getMessageSignature(message)),
+    Map.groupBy(logErrors, ({ message }) => getMessageSignature(message.split(': ').at(-1) ?? '')),
   ];
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
 
 /** A running service or container, and the log to read for it. */
-interface Running extends Pick<LogToRead, 'part' | 'name'> {
+interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
   /** Examples are "kubelet" and "coredns". */
   readonly id: string;
 }
 
 /** Lists a node's control plane pods, system pods and extensions. DNS is first because all pods need it. */
-function runningOn({ node, getDetail }: DiagnosedNode): readonly Running[] {
-  const containers = (lastValue(getDetail('pods')) ?? []).flatMap((one): readonly Running[] => {
-    const { pod } = containerParts(one.id);
+function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly RunningComponent[] {
+  const containers = (getLastValue(getDetail('pods')) ?? []).flatMap((one): readonly RunningComponent[] => {
+    const { pod } = parseContainerId(one.id);
     const id = getControlPlaneComponent(pod) ?? (isSystemPod(pod) ? getWorkloadName(pod) : null);
-    return id !== null && one.isInPod && isRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
+    return id !== null && one.isInPod && isContainerRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
   });
-  const extensions = (lastValue(node.facts.services) ?? [])
+  const extensions = (getLastValue(node.facts.services) ?? [])
     .filter(({ id, state }) => id.startsWith('ext-') && state === 'Running')
-    .map(({ id }): Running => ({ id, part: 'serviceLog', name: id }));
-  const rank = ({ id, name }: Running): number =>
+    .map(({ id }): RunningComponent => ({ id, part: 'serviceLog', name: id }));
+  const rank = ({ id, name }: RunningComponent): number =>
     id === 'coredns' ? 0 : name.startsWith('kube-system/') || name === id ? 1 : 2;
-  return [...containers, ...extensions].filter(({ name }) => isUsableName(name)).toSorted((a, b) => rank(a) - rank(b));
+  return [...containers, ...extensions].filter(({ name }) => isSafeLogName(name)).toSorted((a, b) => rank(a) - rank(b));
 }
 
-const isSettled = ({ node, now }: DiagnosedNode): boolean =>
-  node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
+const isPastStartup = ({ node, now }: DiagnosedNode): boolean =>
+  node.contact.state === 'answering' && now - (getBootTime(node) ?? 0) > maxBootDurationMs;
 
 /** Reading each log starts a process. */
 const maxLogsToRead = 18;
 
 /** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
-export function logsOfRunning(
+export function listStormLogsToRead(
   diagnosedNodes: readonly DiagnosedNode[],
   findings: readonly DoctorFinding[],
 ): readonly LogToRead[] {
-  const ill = findings.flatMap(({ node }) => node ?? []);
-  const rank = ({ node }: DiagnosedNode): number => (ill.includes(node.address) ? 0 : 1);
+  const unhealthy = findings.flatMap(({ node }) => node ?? []);
+  const rank = ({ node }: DiagnosedNode): number => (unhealthy.includes(node.address) ? 0 : 1);
   const all = diagnosedNodes
-    .filter(isSettled)
+    .filter(isPastStartup)
     .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap((diagnosed) => runningOn(diagnosed).map((one) => ({ ...one, diagnosedNode: diagnosed })));
+    .flatMap((diagnosed) => listRunningComponents(diagnosed).map((one) => ({ ...one, diagnosedNode: diagnosed })));
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({
       ...one,
@@ -83,49 +83,55 @@ export function logsOfRunning(
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
-    .filter(({ log, turn }) => turn === 0 || ill.includes(log.diagnosedNode.node.address))
+    .filter(({ log, turn }) => turn === 0 || unhealthy.includes(log.diagnosedNode.node.address))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, maxLogsToRead)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
 }
 
 /** Go errors mention these ports while an API server restarts. */
-const ofApiServer = /:(?:6443|7445|443)\b/;
+const apiServerPortPattern = /:(?:6443|7445|443)\b/;
 
 /** Only the end of a log is read, and a fast storm fills it within seconds. */
-function isStorm(errorLines: readonly string[], { times, lastsMs }: Recurrence, read: number, isPod: boolean): boolean {
-  if (errorLines.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minuteMs)) return true;
-  if (!isPod || ofApiServer.test(errorLines.at(-1) ?? '')) return false;
+function isErrorStorm(
+  errorLines: readonly string[],
+  { times, lastsMs }: Recurrence,
+  lineCount: number,
+  isPod: boolean,
+): boolean {
+  if (errorLines.length >= 0.8 * Math.max(lineCount, 200) || (times.length >= 10 && lastsMs >= 3 * minuteMs))
+    return true;
+  if (!isPod || apiServerPortPattern.test(errorLines.at(-1) ?? '')) return false;
   if (times.length >= 5 && lastsMs >= 2 * minuteMs) return true;
   return errorLines.length >= 100 || (errorLines.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
 /** @param from - a time by our clock; errors only count if they have continued after it */
-function stormIn(
-  { id, part, name }: Running,
+function findStormInLog(
+  { id, part, name }: RunningComponent,
   lines: readonly string[],
   { node, now }: DiagnosedNode,
   from: number,
 ): readonly DoctorFinding[] {
-  const itsNow = now + node.clockDifferenceMs;
+  const nodeNow = now + node.clockDifferenceMs;
   const storms = groupLogErrors(lines).flatMap((same): readonly DoctorFinding[] => {
     // etcd logs nearly everything that goes wrong as a warning.
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
     // A healthy kubelet's housekeeping logs an error every five minutes, so the allowed gap is shorter.
-    const series = findRecurrence(times, itsNow, 4.5 * minuteMs);
+    const series = findRecurrence(times, nodeNow, 4.5 * minuteMs);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];
     const errorLines = errors.map(({ line }) => line);
-    if (!isStorm(errorLines, series, lines.length, part === 'containerLog')) return [];
-    return findKeyErrorLines(errorLines, { now: itsNow })
+    if (!isErrorStorm(errorLines, series, lines.length, part === 'containerLog')) return [];
+    return findKeyErrorLines(errorLines, { now: nodeNow })
       .slice(0, 1)
       .map((quote) => ({
         // Other pods fail when the network pods do, so their findings are listed under this one.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
         key: `log-errors:${id}`,
-        subject: kindOfMessage(quote),
+        subject: getMessageSignature(quote),
         node: node.address,
         gravity: 'notice',
         text: `${id} is running, but keeps logging the same error`,
@@ -140,39 +146,39 @@ function stormIn(
   return storms.slice(0, 1);
 }
 
-const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 'serviceLog', name: id }));
+const coreServices = ['kubelet', 'cri', 'etcd'].map((id): RunningComponent => ({ id, part: 'serviceLog', name: id }));
 
 /** A node shows these findings when its pod network fails. */
-const ofPodNetwork: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
+const podNetworkFindingNames: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
 
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
-export function logStorms(
+export function findLogStorms(
   diagnosedNodes: readonly DiagnosedNode[],
   findings: readonly DoctorFinding[],
 ): readonly DoctorFinding[] {
   if (findings.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
-  const ill = new Set(explaining.map(({ node }) => node));
-  const down = new Set(explaining.filter(({ name }) => !ofPodNetwork.includes(name)).map(({ node }) => node));
+  const unhealthy = new Set(explaining.map(({ node }) => node));
+  const down = new Set(explaining.filter(({ name }) => !podNetworkFindingNames.includes(name)).map(({ node }) => node));
   const failing = new Set(findings.map(({ node, key }) => `${node} ${key}`));
   // The kubelet, the runtime and the control plane only repeat what keeps pods from starting.
   const arePodsStuck = findings.some(({ name }) => name === 'pods');
-  const echoes = (id: string): boolean =>
+  const isEcho = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);
   // Every component logs errors while a control plane reboots.
-  const boots = diagnosedNodes.flatMap(({ node }) => (roleOfNode(node) === 'controlplane' && bootedAt(node)) || []);
-  const from = Math.max(0, ...boots) + freshBoot;
-  return diagnosedNodes.filter(isSettled).flatMap((diagnosed) => {
+  const boots = diagnosedNodes.flatMap(({ node }) => (getNodeRole(node) === 'controlplane' && getBootTime(node)) || []);
+  const from = Math.max(0, ...boots) + maxBootDurationMs;
+  return diagnosedNodes.filter(isPastStartup).flatMap((diagnosed) => {
     const { address } = diagnosed.node;
-    const logs = [...services, ...runningOn(diagnosed)].filter(
+    const logs = [...coreServices, ...listRunningComponents(diagnosed)].filter(
       ({ id }) =>
-        !echoes(id) &&
+        !isEcho(id) &&
         !failing.has(`${address} pod:${id}`) &&
-        (!ill.has(address) || (isNetworkWorkload(id) && !down.has(address))),
+        (!unhealthy.has(address) || (isNetworkWorkload(id) && !down.has(address))),
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
-      return stormIn(one, lastValue(log) ?? [], diagnosed, from);
+      return findStormInLog(one, getLastValue(log) ?? [], diagnosed, from);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

@@ -1,27 +1,21 @@
-import { gibibytesText } from '../bytes.ts';
-import { clockOffset } from '../clocks.ts';
+import { formatGibibytes } from '../bytes.ts';
+import { describeClockSkew } from '../clocks.ts';
 import { minuteMs } from '../duration.ts';
 import { listSymptoms } from '../health.ts';
-import { type Loaded, lastValue } from '../loaded.ts';
-import { isSilent, type NodeRecord } from '../node.ts';
-import { bootedAt, freshBoot } from '../on-the-way.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../node.ts';
+import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
-import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
-import { counted, listed } from '../words.ts';
-import {
-  buildNodeCheck,
-  type DoctorCheck,
-  type DoctorFinding,
-  type FindingPlace,
-  type NodeFinding,
-} from './finding.ts';
-import { type DiagnosedNode, lacksAddress, type MemoryAction, silentSince } from './patient.ts';
-import { stuckBoot, stuckEnding } from './stuck.ts';
+import { describeTimeCheck, isClockOff, type TimeCheck } from '../tabs/overview.ts';
+import { formatNameList, pluralize } from '../words.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingLink, type NodeFinding } from './finding.ts';
+import { type DiagnosedNode, getUnresponsiveSince, isAddressMissingFromCert, type OomAction } from './patient.ts';
+import { stuckBootFinding, stuckShutdownFinding } from './stuck.ts';
 
-type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
+type MachineCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
 
 /** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
-const strangers: Partial<
+const findingsByInsecureProbe: Partial<
   Record<NonNullable<DiagnosedNode['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
 > = {
   answers: {
@@ -41,18 +35,18 @@ const strangers: Partial<
   },
 };
 
-const unlistedAddress = {
+const unlistedAddressFields = {
   text: 'is on, but its certificate does not list this address',
   next: 'Use one of the machine’s own addresses, or add this one to machine.certSANs.',
 };
 
-const checkPower = 'Check its power, its console, and whether its port 50000 can be reached.';
+const checkPowerRemedy = 'Check its power, its console, and whether its port 50000 can be reached.';
 /** Kubernetes takes up to a minute to notice that a machine is gone. */
-const stillReady =
+const stillReadyRemedy =
   'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
 /** A single failure is ignored because it may be a lost packet. `overrides` holds what other sources know. */
-export function contactCheck(
+export function checkTalosApiContact(
   diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
   overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
@@ -60,27 +54,27 @@ export function contactCheck(
   const { contact } = node;
   const errorText = contact.error?.message ?? 'no response';
   // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
-  const isThere = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
-  const stranger = isThere
+  const isPoweredOn = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
+  const probeFields = isPoweredOn
     ? {
         text: `is on, but does not respond through the endpoint: ${errorText}`,
         next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
       }
-    : withoutCredentials === 'configured' && lacksAddress(node)
-      ? unlistedAddress
-      : withoutCredentials && strangers[withoutCredentials];
-  const advice = contact.error?.hint ?? checkPower;
+    : withoutCredentials === 'configured' && isAddressMissingFromCert(node)
+      ? unlistedAddressFields
+      : withoutCredentials && findingsByInsecureProbe[withoutCredentials];
+  const advice = contact.error?.hint ?? checkPowerRemedy;
   const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
     gravity: 'bad',
     text: `not responding: ${errorText}`,
-    next: diagnosed.object?.ready === true ? `${stillReady} ${advice}` : advice,
+    next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
     opens: { tab: 'overview' },
-    since: silentSince(diagnosed),
+    since: getUnresponsiveSince(diagnosed),
     ...overrides,
-    ...stranger,
+    ...probeFields,
   };
   const isKnown = contact.state === 'answering' || contact.state === 'failing';
   return {
@@ -89,12 +83,12 @@ export function contactCheck(
     state: isKnown ? 'read' : 'reading',
     fine: 'responding',
     error: null,
-    findings: isSilent(node) ? [finding] : [],
+    findings: isUnresponsive(node) ? [finding] : [],
   };
 }
 
 /** The condition names come from machined's runtime/machine_status.go. */
-const conditions: Readonly<Record<string, readonly [next: string, opens: FindingPlace]>> = {
+const remediesByCondition: Readonly<Record<string, readonly [next: string, opens: FindingLink]>> = {
   time: ['It is waiting for a time server. Check that it can reach one.', { tab: 'network' }],
   network: [
     'It is waiting for an address, a route or its host name. Check links, addresses and routes.',
@@ -106,27 +100,28 @@ const conditions: Readonly<Record<string, readonly [next: string, opens: Finding
 };
 
 /** Talos' connectivity condition depends on the default route and on network probes (network/status.go). */
-const noRoute = [
+const noRouteAdvice = [
   'It has no default route, or a network probe fails. Check its gateway in the machine config or in DHCP.',
   { tab: 'network' },
 ] as const;
 
-const staleNodeStatus = [
+const staleNodeStatusAdvice = [
   'Kubernetes reports the node as Ready, but Talos does not see that. Check that its host name has not changed since the boot, and that it reaches the API server.',
   { tab: 'events' },
 ] as const;
 
 const seeEventsAdvice = ['The events show what the machine is doing.', { tab: 'events' }] as const;
 
-const endings = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
+const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 
-export const isEnding = ({ facts }: NodeRecord): boolean =>
-  endings.includes(lastValue(facts.machineStatus)?.stage ?? '');
+export const isGoingDown = ({ facts }: NodeRecord): boolean =>
+  shutdownStages.includes(getLastValue(facts.machineStatus)?.stage ?? '');
 
-function conditionFinding(name: string, reason: string, { object }: Machine): NodeFinding {
+function buildConditionFinding(name: string, reason: string, { object }: MachineCheckInput): NodeFinding {
   const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
-  const usual = reason === 'waiting on: connectivity' ? noRoute : (conditions[name] ?? seeEventsAdvice);
-  const [next, opens] = isOnlyTalos ? staleNodeStatus : usual;
+  const defaultAdvice =
+    reason === 'waiting on: connectivity' ? noRouteAdvice : (remediesByCondition[name] ?? seeEventsAdvice);
+  const [next, opens] = isOnlyTalos ? staleNodeStatusAdvice : defaultAdvice;
   return {
     name: 'condition',
     key: `condition:${name}`,
@@ -138,27 +133,27 @@ function conditionFinding(name: string, reason: string, { object }: Machine): No
   };
 }
 
-function stageFindings(diagnosed: Machine): readonly NodeFinding[] {
-  return listSymptoms(diagnosed.node).flatMap((sign): readonly NodeFinding[] => {
-    if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, diagnosed)];
-    if (sign.kind !== 'stage' && sign.kind !== 'not ready') return [];
+function findStageProblems(diagnosed: MachineCheckInput): readonly NodeFinding[] {
+  return listSymptoms(diagnosed.node).flatMap((symptom): readonly NodeFinding[] => {
+    if (symptom.kind === 'condition') return [buildConditionFinding(symptom.name, symptom.reason, diagnosed)];
+    if (symptom.kind !== 'stage' && symptom.kind !== 'not ready') return [];
     const [next, opens] = seeEventsAdvice;
-    const stuck = isEnding(diagnosed.node) ? stuckEnding(diagnosed) : stuckBoot(diagnosed);
-    const text = sign.kind === 'stage' ? `stage ${sign.stage}` : 'not ready; Talos gives no reason';
+    const stuck = isGoingDown(diagnosed.node) ? stuckShutdownFinding(diagnosed) : stuckBootFinding(diagnosed);
+    const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
     return [stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens }];
   });
 }
 
-export const examineStage = (diagnosed: Machine): DoctorCheck =>
+export const checkMachineStage = (diagnosed: MachineCheckInput): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'machine',
     command: 'get machinestatus',
     loaded: diagnosed.node.facts.machineStatus,
-    findings: () => stageFindings(diagnosed),
+    findings: () => findStageProblems(diagnosed),
     fine: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
   });
 
-export const memoryCheck = ({ node }: DiagnosedNode): DoctorCheck =>
+export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'memory',
     command: 'memory',
@@ -170,19 +165,19 @@ export const memoryCheck = ({ node }: DiagnosedNode): DoctorCheck =>
               name: 'memory',
               key: 'memory',
               gravity: 'bad',
-              text: `memory is nearly full: ${gibibytesText(usedBytes)} of ${gibibytesText(totalBytes)}`,
+              text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
               next: 'Sort the processes by memory to see what uses it.',
               opens: { tab: 'processes' },
             },
           ]
         : [],
-    fine: ({ usedBytes, totalBytes }) => `${gibibytesText(usedBytes)} of ${gibibytesText(totalBytes)} used`,
+    fine: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
   });
 
-const recentMs = 6 * 60 * minuteMs;
+const maxOomActionAgeMs = 6 * 60 * minuteMs;
 
-function memoryFindings(actions: readonly MemoryAction[], now: number): readonly NodeFinding[] {
-  const recent = actions.filter(({ at }) => at !== null && now - at < recentMs);
+function findRecentOomActions(actions: readonly OomAction[], now: number): readonly NodeFinding[] {
+  const recent = actions.filter(({ at }) => at !== null && now - at < maxOomActionAgeMs);
   const names = [...new Set(recent.flatMap(({ processes }) => processes))];
   if (recent.length === 0) return [];
   return [
@@ -197,23 +192,23 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
       evidence: [
         {
           label: 'ended',
-          text: `${counted(recent.length, 'time')}${names.length === 0 ? '' : `: ${listed(names)}`}`,
+          text: `${pluralize(recent.length, 'time')}${names.length === 0 ? '' : `: ${formatNameList(names)}`}`,
         },
       ],
     },
   ];
 }
 
-export const outOfMemoryCheck = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
+export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'out of memory',
     command: 'get oomactions',
     loaded: getDetail('memoryActions'),
-    findings: (actions) => memoryFindings(actions, now),
+    findings: (actions) => findRecentOomActions(actions, now),
     fine: () => 'no process was killed',
   });
 
-const clockProblem = {
+const clockFindingFields = {
   name: 'clock',
   key: 'clock:off',
   gravity: 'warning',
@@ -221,38 +216,38 @@ const clockProblem = {
   opens: { tab: 'network' },
 } as const;
 
-const unsynchronised: NodeFinding = {
-  ...clockProblem,
+const unsyncedClockFinding: NodeFinding = {
+  ...clockFindingFields,
   key: 'clock:sync',
   text: 'its clock is not synchronised',
   next: 'Check that it can reach its time servers. The network tab lists them.',
 };
 
 /** Compares the clock with the other machines, which needs no time server. */
-export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
-  const offset = clockOffset(node);
+export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
+  const offset = describeClockSkew(node);
   if (offset === null) return [];
-  return [{ ...clockProblem, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
+  return [{ ...clockFindingFields, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
 }
 
 /** Checks whether the clock is synchronised, and how far it is off. */
-export function clockChecks({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
+export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
   const sync = getDetail('timeStatus');
   const timeCheck: Loaded<TimeCheck> = getDetail('timeCheck');
-  const isSyncOff = lastValue(sync)?.syncDisabled === true;
-  const off = clockFindings(node);
-  const compare = lastValue(timeCheck);
+  const isSyncOff = getLastValue(sync)?.syncDisabled === true;
+  const skewFindings = findClockSkew(node);
+  const compare = getLastValue(timeCheck);
   // A measured offset is more useful than a finding that the clock is not synchronised.
-  const isMeasured = off.length > 0 || (compare !== null && isClockOff(compare));
+  const isMeasured = skewFindings.length > 0 || (compare !== null && isClockOff(compare));
   const synchronised = buildNodeCheck(node, {
     name: 'time',
     command: 'get timestatus',
     loaded: sync,
-    findings: ({ synced, syncDisabled }) => (synced || syncDisabled || isMeasured ? [] : [unsynchronised]),
+    findings: ({ synced, syncDisabled }) => (synced || syncDisabled || isMeasured ? [] : [unsyncedClockFinding]),
     fine: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
   });
   // The offset is known even if the time status cannot be read.
-  const time = { ...synchronised, findings: isSilent(node) ? [] : [...synchronised.findings, ...off] };
+  const time = { ...synchronised, findings: isUnresponsive(node) ? [] : [...synchronised.findings, ...skewFindings] };
   // With synchronisation disabled, there is no time server to query.
   if (isSyncOff && timeCheck.status === 'failed') return [time];
   const compared = buildNodeCheck(node, {
@@ -260,14 +255,16 @@ export function clockChecks({ node, getDetail }: DiagnosedNode): readonly Doctor
     command: 'time',
     loaded: timeCheck,
     findings: (check) =>
-      isClockOff(check) && off.length === 0 ? [{ ...clockProblem, text: `its clock is ${timeCheckText(check)}` }] : [],
-    fine: timeCheckText,
+      isClockOff(check) && skewFindings.length === 0
+        ? [{ ...clockFindingFields, text: `its clock is ${describeTimeCheck(check)}` }]
+        : [],
+    fine: describeTimeCheck,
   });
   return [time, compared];
 }
 
 /** It is normal for a machine that has just booted not to be ready yet. */
-export function isStarting({ node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
-  const at = bootedAt(node);
-  return at !== null && now - at < freshBoot;
+export function hasJustBooted({ node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
+  const at = getBootTime(node);
+  return at !== null && now - at < maxBootDurationMs;
 }

@@ -5,5 +5,5 @@ export const getMuteId = ({ name, key, subject = '', gravity, node }: DoctorFind
   JSON.stringify([name, key, subject, gravity, node]);
 
 /** @param muted - the names from config.json, and the IDs of single findings */
-export const isMuted = (finding: DoctorFinding, muted: readonly string[]): boolean =>
+export const isFindingMuted = (finding: DoctorFinding, muted: readonly string[]): boolean =>
   !finding.cannotBeMuted && (muted.includes(finding.name) || muted.includes(getMuteId(finding)));

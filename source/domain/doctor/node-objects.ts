@@ -1,10 +1,10 @@
 import { minuteMs } from '../duration.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
-import { isSilent } from '../node.ts';
+import { isUnresponsive } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 
-const advice: Readonly<Record<string, string>> = {
+const remediesByCondition: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
   MemoryPressure: 'The kubelet evicts pods until memory is free. Set memory limits for the largest pods.',
   PIDPressure: 'Find the pod that starts too many processes in the processes tab.',
@@ -12,14 +12,14 @@ const advice: Readonly<Record<string, string>> = {
 };
 
 /** A node can be Ready and still evict or refuse pods. */
-export const conditionFindings = ({ node, object }: DiagnosedNode): readonly DoctorFinding[] =>
-  (isSilent(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
+export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): readonly DoctorFinding[] =>
+  (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
     name: 'node-condition',
     key: `node-condition:${type}`,
     node: node.address,
     gravity: 'warning',
     text: `Kubernetes reports ${type}`,
-    next: advice[type] ?? 'Check the kernel log and the kubelet log.',
+    next: remediesByCondition[type] ?? 'Check the kernel log and the kubelet log.',
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,
@@ -27,7 +27,7 @@ export const conditionFindings = ({ node, object }: DiagnosedNode): readonly Doc
   }));
 
 /** Finds NotReady Nodes that have no listed machine. Discovery forgets a dead machine after 30 minutes. */
-export function lostNodeFindings(
+export function findLostNodes(
   machines: readonly KubernetesMachine[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,

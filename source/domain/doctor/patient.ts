@@ -1,16 +1,16 @@
 import type { LinkAddress } from '../address.ts';
 import type { Disk, DiskHealth, VolumeStatus } from '../disks.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import type { MemberView } from '../etcd-members.ts';
+import type { EtcdMemberView } from '../etcd-members.ts';
 import type { Mount } from '../file-systems.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { type Loaded, lastValue, loading } from '../loaded.ts';
-import type { WithoutCredentials } from '../machine.ts';
+import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
+import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
 import type { Container, StaticPod } from '../tabs/containers.ts';
 import type { Diagnostic } from '../tabs/diagnostics.ts';
-import type { Link } from '../tabs/network.ts';
+import type { NetworkLink } from '../tabs/network.ts';
 import type { TimeCheck, TimeStatus } from '../tabs/overview.ts';
 
 /** A peer from `get kubespanpeerstatuses`. */
@@ -24,7 +24,7 @@ export interface KubeSpanPeer {
 }
 
 /** An entry from `get oomactions`, which records that Talos killed processes to free memory. */
-export interface MemoryAction {
+export interface OomAction {
   readonly at: number | null;
   readonly processes: readonly string[];
 }
@@ -38,7 +38,7 @@ export interface NameServer {
 }
 
 /** The desired state of a link, from `get linkspecs`. */
-export interface WantedLink {
+export interface LinkSpec {
   readonly name: string;
   /** A physical link must already exist, because Talos does not create it. */
   readonly isPhysical: boolean;
@@ -47,7 +47,7 @@ export interface WantedLink {
 }
 
 /** A virtual IP that this control plane may take, from `get operatorspecs`. */
-export interface SharedAddress {
+export interface VirtualIpSpec {
   readonly address: string;
   readonly link: string;
 }
@@ -73,16 +73,16 @@ export interface NodeDetails {
   /** This is the ID of the disk that Talos is installed on. */
   readonly systemDisk: string | null;
   readonly diskHealth: readonly DiskHealth[];
-  readonly links: readonly Link[];
+  readonly links: readonly NetworkLink[];
   readonly addresses: readonly LinkAddress[];
   readonly timeStatus: TimeStatus;
   readonly timeCheck: TimeCheck;
   readonly staticPods: readonly StaticPod[];
   readonly kubeSpanPeers: readonly KubeSpanPeer[];
-  readonly memoryActions: readonly MemoryAction[];
+  readonly memoryActions: readonly OomAction[];
   readonly nameServers: readonly NameServer[];
-  readonly wantedLinks: readonly WantedLink[];
-  readonly sharedAddresses: readonly SharedAddress[];
+  readonly wantedLinks: readonly LinkSpec[];
+  readonly sharedAddresses: readonly VirtualIpSpec[];
   /** The host and port of the Kubernetes API in the machine's configuration, or null if it has none. */
   readonly clusterEndpoint: string | null;
   /** The systemd-boot entry that was booted, or null with another boot loader. */
@@ -110,40 +110,43 @@ export interface DiagnosedNode {
   readonly node: NodeRecord;
   /** The current time in ms since the epoch. */
   readonly now: number;
-  /** Returns `loading` for a detail that has not been requested. */
+  /** Returns `loadingState` for a detail that has not been requested. */
   readonly getDetail: <K extends NodeDetailName>(part: K, argument?: string) => Loaded<NodeDetails[K]>;
   /** The node's etcd member, or undefined for a worker. */
-  readonly member: MemberView | undefined;
+  readonly member: EtcdMemberView | undefined;
   readonly etcd: EtcdSummary;
   /** The Kubernetes Node object, if it exists and has been read. */
   readonly object?: KubernetesMachine;
   /** The changes that talos-tui made to the node, oldest first, if they have been read. */
   readonly changes?: readonly PastChange[];
   /** How an unresponsive machine reacts to a request without credentials, if that has been tried. */
-  readonly withoutCredentials?: WithoutCredentials;
+  readonly withoutCredentials?: InsecureProbeResult;
 }
 
 /** Returns null if the node is Ready in Kubernetes, or if its Node object has not been read. */
-export const notReadySince = ({ object }: Pick<DiagnosedNode, 'object'>): number | null =>
+export const getNotReadySince = ({ object }: Pick<DiagnosedNode, 'object'>): number | null =>
   object?.ready === false ? (object.changedAt ?? null) : null;
 
 /** Returns null if unknown. If the machine has never responded since talos-tui started, only Kubernetes knows the time. */
-export function silentSince(diagnosed: Pick<DiagnosedNode, 'node' | 'object'>): number | null {
+export function getUnresponsiveSince(diagnosed: Pick<DiagnosedNode, 'node' | 'object'>): number | null {
   const { contact, facts } = diagnosed.node;
-  return lastValue(facts.machineStatus) === null ? notReadySince(diagnosed) : contact.since;
+  return getLastValue(facts.machineStatus) === null ? getNotReadySince(diagnosed) : contact.since;
 }
 
 /** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
-export const liveView = (node: NodeRecord, now: number): Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'> => ({
+export const withoutNodeDetails = (
+  node: NodeRecord,
+  now: number,
+): Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'> => ({
   node,
   now,
-  getDetail: () => loading,
+  getDetail: () => loadingState,
 });
 
 /**
  * Checks whether the machine's certificate lacks the dialled address, e.g. behind NAT. Go checks this before the CA
  * (crypto/x509, HostnameError), so the error says nothing about the machine's secrets.
  */
-export const lacksAddress = ({ contact: { error } }: NodeRecord): boolean =>
+export const isAddressMissingFromCert = ({ contact: { error } }: NodeRecord): boolean =>
   error?.kind === 'certificate' &&
   /certificate is valid for|contain any IP SANs|not valid for any names/.test(error.message);

@@ -1,84 +1,86 @@
 import { hourMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { type DoctorFinding, isFailure } from './finding.ts';
+import { type DoctorFinding, isPermanentFailure } from './finding.ts';
 
 const joinEvidenceText = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
 
 const getServiceId = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
 
 /** Go's resolver starts each of its errors with "lookup NAME". */
-const failedLookup = /\blookup [\w.-]+(?: on \S+)?: /;
+const failedLookupPattern = /\blookup [\w.-]+(?: on \S+)?: /;
 /** These errors prove that the registry's name was resolved. */
-const registryResponded = /\b40[134]\b|NotFound|unauthorized|denied|x509/i;
+const registryResponsePattern = /\b40[134]\b|NotFound|unauthorized|denied|x509/i;
 
 /** A DNS failure only explains problems that involve a name lookup. */
-function needsDns(effect: DoctorFinding): boolean {
+function dependsOnDns(effect: DoctorFinding): boolean {
   const quotes = joinEvidenceText(effect);
-  if (effect.name === 'image-pull' && !registryResponded.test(quotes)) return true;
-  return effect.key === 'clock:sync' || failedLookup.test(quotes);
+  if (effect.name === 'image-pull' && !registryResponsePattern.test(quotes)) return true;
+  return effect.key === 'clock:sync' || failedLookupPattern.test(quotes);
 }
 
-const besideEtcd = ['kubelet', 'dashboard', 'syslogd', 'auditd'];
+const servicesUnrelatedToEtcd = ['kubelet', 'dashboard', 'syslogd', 'auditd'];
 
-const isOfEtcd = ({ name, key }: DoctorFinding): boolean =>
+const isEtcdFinding = ({ name, key }: DoctorFinding): boolean =>
   name.startsWith('etcd-') || key === 'service:etcd' || key === 'etcd:unknown';
 
-function needsEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
+function dependsOnEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
   if (![null, 'etcd', 'trustd'].includes(getServiceId(effect))) return false;
   // Without a quorum, etcd waits. It does not crash.
-  return name !== 'etcd-quorum' || !isOfEtcd(effect) || !isFailure(effect);
+  return name !== 'etcd-quorum' || !isEtcdFinding(effect) || !isPermanentFailure(effect);
 }
 
 /** A failing controller makes other components wait, but does not crash them. */
-function needsController(effect: DoctorFinding, { key }: DoctorFinding): boolean {
-  if (isFailure(effect)) return false;
+function dependsOnController(effect: DoctorFinding, { key }: DoctorFinding): boolean {
+  if (isPermanentFailure(effect)) return false;
   if (key.includes('Manifest')) return ['cni', 'kubernetes', 'condition', 'stage'].includes(effect.name);
-  return !isOfEtcd(effect) || !key.startsWith('controller:k8s.');
+  return !isEtcdFinding(effect) || !key.startsWith('controller:k8s.');
 }
 
-const canFollowStop = (effect: DoctorFinding): boolean => getServiceId(effect) === null || !isFailure(effect);
+const canFollowStop = (effect: DoctorFinding): boolean => getServiceId(effect) === null || !isPermanentFailure(effect);
 
-function isOfItsKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
+function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   const isService = getServiceId(effect) !== null;
-  if (cause.name === 'dns') return needsDns(effect);
-  if (cause.name === 'controller') return needsController(effect, cause);
+  if (cause.name === 'dns') return dependsOnDns(effect);
+  if (cause.name === 'controller') return dependsOnController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
   if (cause.name === 'stuck') return canFollowStop(effect);
   // With only a warning, the disk still has space, and the API may be unreachable from this computer alone.
   if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.gravity === 'bad';
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.
-  if (cause.name === 'image-pull' && cause.node === null) return !isService && !isOfEtcd(effect);
+  if (cause.name === 'image-pull' && cause.node === null) return !isService && !isEtcdFinding(effect);
   if (isService && (cause.name === 'service' || cause.name === 'extension')) {
     return joinEvidenceText(effect).includes(`"${getServiceId(cause)}"`);
   }
-  if (cause.name.startsWith('etcd-') || cause.name === 'bootstrap') return needsEtcd(effect, cause);
-  return !isOfEtcd(effect) || !besideEtcd.includes(getServiceId(cause) ?? '');
+  if (cause.name.startsWith('etcd-') || cause.name === 'bootstrap') return dependsOnEtcd(effect, cause);
+  return !isEtcdFinding(effect) || !servicesUnrelatedToEtcd.includes(getServiceId(cause) ?? '');
 }
 
 /** A machine usually survives these incidents, so they only explain problems that started at about the same time. */
-const incidents: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-card', 'hardware'];
+const incidentFindingNames: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-card', 'hardware'];
 /** The start time of these findings is reliable. For others, a log may show only the latest part. */
-const dated: readonly FindingName[] = ['not-responding', 'stuck'];
+const reliablyDatedNames: readonly FindingName[] = ['not-responding', 'stuck'];
 
-function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
+function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   // A volume that cannot be closed keeps the time of its last phase change, so its time means little.
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
-  if (cause.gravity !== 'bad' && incidents.includes(cause.name)) return Math.abs(lead) < hourMs;
-  return !dated.includes(cause.name) || lead > -hourMs;
+  if (cause.gravity !== 'bad' && incidentFindingNames.includes(cause.name)) return Math.abs(lead) < hourMs;
+  return !reliablyDatedNames.includes(cause.name) || lead > -hourMs;
 }
 
-const isProxy = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');
+const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');
 
 /** Most CNIs reach the API server at its service address, which kube-proxy provides. */
-const isInOrder = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
-  cause.name !== 'network-pod' || effect.name !== 'network-pod' || (isProxy(cause) && !isProxy(effect));
+const isPlausibleNetworkOrder = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
+  cause.name !== 'network-pod' ||
+  effect.name !== 'network-pod' ||
+  (isKubeProxyFinding(cause) && !isKubeProxyFinding(effect));
 
 /** Checks whether one finding can have caused another, given their kinds, times and namespaces. */
 export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
-  isOfItsKind(cause, effect) &&
-  isOfItsTime(cause, effect) &&
-  isInOrder(cause, effect) &&
+  isPlausibleByKind(cause, effect) &&
+  isPlausibleByTime(cause, effect) &&
+  isPlausibleNetworkOrder(cause, effect) &&
   (cause.name !== 'pod-security' || cause.namespace === effect.namespace);

@@ -1,9 +1,9 @@
 import { minuteMs } from '../duration.ts';
-import { lastValue } from '../loaded.ts';
-import { readLine } from '../logs/line.ts';
-import { containerParts, isUsableName } from '../logs/source.ts';
-import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
-import { counted } from '../words.ts';
+import { getLastValue } from '../loaded.ts';
+import { parseLogLine } from '../logs/line.ts';
+import { isSafeLogName, parseContainerId } from '../logs/source.ts';
+import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
+import { pluralize } from '../words.ts';
 import type { DoctorFinding, EvidenceLog } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import { cleanMessage } from './witness-line.ts';
@@ -17,46 +17,46 @@ export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running
 }
 
 /** After a run of this length, the kubelet also forgets earlier crashes. */
-export const longRunMs = 10 * minuteMs;
+export const minStableRunMs = 10 * minuteMs;
 
 /** A container without a readiness probe is ready in the seconds between two crashes. */
 export function isBetweenCrashes({ restarts, running, lastExit }: PodFailure, now: number): boolean {
-  const ranMs = lastExit?.ranMs ?? longRunMs;
+  const ranMs = lastExit?.ranMs ?? minStableRunMs;
   if (!running || (restarts ?? 0) < 5 || ranMs >= 2 * minuteMs) return false;
   return now - running.since < Math.max(minuteMs, 2 * ranMs);
 }
 
 /** Detects a ready pod whose last run was short and ended long after the boot, so that another exit is likely. */
-export function restartsOften({ restarts, running, lastExit }: PodFailure, now: number, bootAt: number): boolean {
+export function isRestartingOften({ restarts, running, lastExit }: PodFailure, now: number, bootAt: number): boolean {
   if (!running || (restarts ?? 0) < 5 || !lastExit?.ranMs || lastExit.code === 0) return false;
   const { ranMs } = lastExit;
-  return ranMs < 60 * minuteMs && running.since - bootAt > longRunMs && now - running.since < 2 * ranMs;
+  return ranMs < 60 * minuteMs && running.since - bootAt > minStableRunMs && now - running.since < 2 * ranMs;
 }
 
 /**
  * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The kubelet log has
  * this even while Kubernetes is down.
  */
-export function crashesInLog(
+export function countCrashesInLog(
   id: string,
   { node, now, getDetail }: Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>,
 ): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
-  const line = lastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
+  const line = getLastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
-  const age = now + node.clockDifferenceMs - (readLine(line, now).time ?? 0);
+  const age = now + node.clockDifferenceMs - (parseLogLine(line, now).time ?? 0);
   if (seconds === undefined || age > 3 * minuteMs) return 0;
   return 1 + Math.round(Math.log2((60 * Number(minutes) + Number(seconds)) / 10));
 }
 
-const hasEnded = ({ status }: Container): boolean => status === 'CONTAINER_EXITED';
+const hasContainerExited = ({ status }: Container): boolean => status === 'CONTAINER_EXITED';
 
 /** Finds pods whose sandbox is up while all their containers have exited. A finished job has no sandbox. */
-export function exitedPods(containers: readonly Container[]): readonly PodFailure[] {
-  return [...Map.groupBy(containers, ({ id }) => containerParts(id).pod)].flatMap(([id, rows]) => {
+export function findExitedPods(containers: readonly Container[]): readonly PodFailure[] {
+  return [...Map.groupBy(containers, ({ id }) => parseContainerId(id).pod)].flatMap(([id, rows]) => {
     const inPod = rows.filter(({ isInPod }) => isInPod);
-    const isUp = rows.some((one) => !one.isInPod && isRunning(one));
-    return isUp && inPod.length > 0 && inPod.every(hasEnded) ? [{ id, restarts: null }] : [];
+    const isUp = rows.some((one) => !one.isInPod && isContainerRunning(one));
+    return isUp && inPod.length > 0 && inPod.every(hasContainerExited) ? [{ id, restarts: null }] : [];
   });
 }
 
@@ -70,31 +70,34 @@ function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]):
   const hash = lastExit?.container.split('//')[1]?.slice(0, 12);
   const ended = [
     ...(hash && container ? [`${id}:${container}:${hash}`] : []),
-    ...listed.filter(hasEnded).map((one) => one.id),
+    ...listed.filter(hasContainerExited).map((one) => one.id),
   ];
-  const others = [...listed.filter(isRunning).map((one) => one.id), ...(container ? [`${id}:${container}`] : [])];
+  const others = [
+    ...listed.filter(isContainerRunning).map((one) => one.id),
+    ...(container ? [`${id}:${container}`] : []),
+  ];
   const isStopped = lastExit !== undefined && pod.running === undefined;
-  const logs = [...new Set([...ended, ...others])].filter(isUsableName).map(
+  const logs = [...new Set([...ended, ...others])].filter(isSafeLogName).map(
     (name): EvidenceLog => ({
       kind: 'container',
       name,
       hasExited: isStopped || ended.includes(name),
-      ...(lastExit?.code === killed && { wasKilled: true }),
+      ...(lastExit?.code === sigkillExitCode && { wasKilled: true }),
     }),
   );
   return [...logs.slice(0, 2), { kind: 'service', name: 'kubelet', about: id.replace(/^.*\//, '') }];
 }
 
 /** This is 128 plus the signal number. */
-const killed = 137;
+const sigkillExitCode = 137;
 
 /** Returns a text such as "exit code 1, 9 restarts". */
-export function exitText({ lastExit, restarts }: PodFailure): string {
-  const code = lastExit && `exit code ${lastExit.code}${lastExit.code === killed ? ' (killed)' : ''}`;
-  return [code, restarts && counted(restarts, 'restart')].filter(Boolean).join(', ');
+export function describeLastExit({ lastExit, restarts }: PodFailure): string {
+  const code = lastExit && `exit code ${lastExit.code}${lastExit.code === sigkillExitCode ? ' (killed)' : ''}`;
+  return [code, restarts && pluralize(restarts, 'restart')].filter(Boolean).join(', ');
 }
 
-function adviceFor({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): string {
+function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): string {
   if (waiting !== undefined) {
     return /Image/.test(waiting.split(':')[0] ?? '')
       ? 'Check that its image tag exists and that the node can reach the registry.'
@@ -103,7 +106,7 @@ function adviceFor({ waiting, lastExit, running }: PodFailure, hasCrashed: boole
   if (hasCrashed && lastExit?.startError) {
     return 'The runtime cannot start its container. Fix what the error names, usually its command, mounts or capabilities.';
   }
-  if (hasCrashed && lastExit?.code === killed) {
+  if (hasCrashed && lastExit?.code === sigkillExitCode) {
     return 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and its log.';
   }
   if (hasCrashed) {
@@ -113,7 +116,7 @@ function adviceFor({ waiting, lastExit, running }: PodFailure, hasCrashed: boole
 }
 
 /** Returns the fields that all pod findings share: the remedy, the last exit and the logs to quote. */
-export function aboutPod(
+export function buildPodFindingFields(
   pod: PodFailure,
   containers: readonly Container[],
   hasCrashed: boolean,
@@ -122,17 +125,17 @@ export function aboutPod(
   const evidence = [
     { label: 'cannot start', text: cleanMessage(startError ?? '') },
     { label: 'waiting', text: cleanMessage(pod.waiting ?? '') },
-    { label: 'last exit', text: exitText(pod) },
+    { label: 'last exit', text: describeLastExit(pod) },
   ];
   // An exit long ago says nothing about a container that has been running since.
   const [logSource, listed] = hasCrashed
     ? [pod, containers]
     : [
         { id: pod.id, restarts: null, ...(pod.container && { container: pod.container }) },
-        containers.filter(isRunning),
+        containers.filter(isContainerRunning),
       ];
   return {
-    next: adviceFor(pod, hasCrashed),
+    next: getPodRemedy(pod, hasCrashed),
     opens: { tab: 'containers' },
     // No logs are needed if the error is known, because the kubelet would only add that it is backing off.
     evidenceLogs: startError || pod.waiting?.includes(': ') ? [] : listPodEvidenceLogs(logSource, listed),

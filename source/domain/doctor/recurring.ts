@@ -9,22 +9,22 @@ export interface Recurrence {
 }
 
 /** Two logs may have the same entry. */
-const sameMs = 1000;
+const duplicateWindowMs = 1000;
 /** The doctor reads once a minute. */
 const minIdleTimeoutMs = 3 * minuteMs;
 
 /** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */
 export function findRecurrence(all: readonly number[], now: number, maxGapMs: number): Recurrence | null {
   const sorted = all.toSorted((a, b) => a - b);
-  const distinct = sorted.filter((at, index) => at - (sorted[index - 1] ?? 0) >= sameMs);
+  const distinct = sorted.filter((at, index) => at - (sorted[index - 1] ?? 0) >= duplicateWindowMs);
   const start = distinct.findLastIndex((at, index) => at - (distinct[index - 1] ?? at) > maxGapMs);
   const times = distinct.slice(Math.max(start, 0));
   const [since, last] = [times[0], times.at(-1)];
   if (since === undefined || last === undefined) return null;
   const gaps = times.slice(1).map((at, index) => at - (times[index] ?? at));
-  const usual = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
-  return now - last > Math.max(2 * usual, minIdleTimeoutMs) ? null : { times, since, lastsMs: last - since };
+  const medianGapMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
+  return now - last > Math.max(2 * medianGapMs, minIdleTimeoutMs) ? null : { times, since, lastsMs: last - since };
 }
 
 /** Returns the same value for messages that differ only in numbers and IDs. */
-export const kindOfMessage = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40);
+export const getMessageSignature = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40);

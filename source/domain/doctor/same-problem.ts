@@ -1,43 +1,48 @@
 import type { DoctorFinding } from './finding.ts';
 
-type Same = readonly [DoctorFinding, ...DoctorFinding[]];
+type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
 
-function withoutName(text: string, node: string | null, getNodeName: NodeNameLookup): string {
+function maskNodeName(text: string, node: string | null, getNodeName: NodeNameLookup): string {
   const own = node === null ? null : getNodeName(node);
   return text.replace(/\w(?:[\w.-]*\w)?/g, (word) => (word === own ? '<node>' : word));
 }
 
 /** Groups findings that are one problem on several nodes, even if each text names its own node. Order is kept. */
-export function sameProblems(findings: readonly DoctorFinding[], getNodeName: NodeNameLookup): readonly Same[] {
+export function groupMatchingFindings(
+  findings: readonly DoctorFinding[],
+  getNodeName: NodeNameLookup,
+): readonly MatchingFindings[] {
   const toGroupKey = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
   const equal = Map.groupBy(findings, (one) => toGroupKey(one, one.text));
   const groups = Map.groupBy(findings, (one) => {
     // A text that several nodes share may name all of them.
     const isShared = (equal.get(toGroupKey(one, one.text))?.length ?? 0) > 1;
-    return toGroupKey(one, isShared ? one.text : withoutName(one.text, one.node, getNodeName));
+    return toGroupKey(one, isShared ? one.text : maskNodeName(one.text, one.node, getNodeName));
   });
-  return [...groups.values()].flatMap(([first, ...others]): Same[] => (first ? [[first, ...others]] : []));
+  return [...groups.values()].flatMap(([first, ...others]): MatchingFindings[] => (first ? [[first, ...others]] : []));
 }
 
 const maxEvidenceItems = 5;
 /** This matches the hashes in the names of pods and containers. */
-const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
+const nameHashPattern = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
 /** Lists each item once, prefixed with its node's name unless all nodes have exactly the same item. */
-function joinedEvidence(same: Same, getNodeName: NodeNameLookup): NonNullable<DoctorFinding['evidence']> {
+function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): NonNullable<DoctorFinding['evidence']> {
   const items = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
-  const alike = Map.groupBy(items, ({ node, text }) => withoutName(text, node, getNodeName).replace(hash, ''));
+  const alike = Map.groupBy(items, ({ node, text }) =>
+    maskNodeName(text, node, getNodeName).replace(nameHashPattern, ''),
+  );
   return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
     all.slice(0, 1).map(({ node, label, text }) => {
-      const isOfAll = all.filter((one) => one.text === text).length >= same.length;
-      return { label, text: isOfAll || node === null ? text : `${getNodeName(node)}: ${text}` };
+      const isOnAllNodes = all.filter((one) => one.text === text).length >= same.length;
+      return { label, text: isOnAllNodes || node === null ? text : `${getNodeName(node)}: ${text}` };
     }),
   );
 }
 
 /** Returns one finding for all the nodes, with the earliest start time. */
-export function joined(same: Same, getNodeName: NodeNameLookup): DoctorFinding {
+export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLookup): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;
   const times = same.flatMap(({ since }) => since ?? []);
@@ -45,9 +50,9 @@ export function joined(same: Same, getNodeName: NodeNameLookup): DoctorFinding {
   const isOneText = same.every(({ text }) => text === first.text);
   return {
     ...first,
-    text: isOneText ? first.text : withoutName(first.text, first.node, getNodeName),
+    text: isOneText ? first.text : maskNodeName(first.text, first.node, getNodeName),
     ...(times.length > 0 && { since: Math.min(...times) }),
     ...(runs.size > 0 && { run: [...runs].join('\n') }),
-    evidence: joinedEvidence(same, getNodeName),
+    evidence: mergeEvidence(same, getNodeName),
   };
 }

@@ -1,18 +1,18 @@
 import { minuteMs } from '../duration.ts';
-import { isDown } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import { readLine } from '../logs/line.ts';
-import type { NodeRecord, Service } from '../node.ts';
-import { bootedAt } from '../on-the-way.ts';
-import { oncePerLog } from './kernel-log.ts';
+import { isServiceDown } from '../health.ts';
+import { getLastValue } from '../loaded.ts';
+import { parseLogLine } from '../logs/line.ts';
+import type { NodeRecord, TalosService } from '../node.ts';
+import { getBootTime } from '../on-the-way.ts';
+import { memoizeByLog } from './kernel-log.ts';
 import type { DiagnosedNode, ServiceHistory } from './patient.ts';
 import { findRecurrence, type Recurrence } from './recurring.ts';
 
-type Events = ServiceHistory['events'];
-type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
+type ServiceEvents = ServiceHistory['events'];
+type ServiceCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 
 /** Talos logs one of these messages whenever a process exits unexpectedly (system/runner/restart). */
-export const isExit = ({ message }: Pick<Service, 'message'>): boolean =>
+export const isUnexpectedExit = ({ message }: Pick<TalosService, 'message'>): boolean =>
   /^(?:Error running|Runner) .*?, going to restart /.test(message);
 
 export interface RestartLoop {
@@ -30,10 +30,10 @@ const minLoopExits = 3;
 const maxExitGapMs = 30 * minuteMs;
 
 /** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
-function lastExits(events: Events): readonly { readonly at: number; readonly message: string }[] {
-  const latest = events.find((event) => isExit(event) || event.state === 'Starting');
-  if (!latest || !isExit(latest)) return [];
-  const exits = events.filter(isExit).flatMap(({ at, message }) => (at === null ? [] : { at, message }));
+function listLatestExits(events: ServiceEvents): readonly { readonly at: number; readonly message: string }[] {
+  const latest = events.find((event) => isUnexpectedExit(event) || event.state === 'Starting');
+  if (!latest || !isUnexpectedExit(latest)) return [];
+  const exits = events.filter(isUnexpectedExit).flatMap(({ at, message }) => (at === null ? [] : { at, message }));
   const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > maxExitGapMs);
   return end < 0 ? exits : exits.slice(0, end);
 }
@@ -43,41 +43,49 @@ function lastExits(events: Events): readonly { readonly at: number; readonly mes
  *
  * @param readAt - when the events were read
  */
-function loopIn(events: Events, service: Service, readAt: number, now: number): RestartLoop | null {
-  const exits = lastExits(events);
+function findLoopInEvents(
+  events: ServiceEvents,
+  service: TalosService,
+  readAt: number,
+  now: number,
+): RestartLoop | null {
+  const exits = listLatestExits(events);
   const [last] = exits;
   if (!last || exits.length < minLoopExits) return null;
   const gaps = exits.slice(1, 6).map(({ at }, index) => (exits[index]?.at ?? at) - at);
-  const usual = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
-  const patienceMs = Math.max(2 * usual, service.health === 'Fail' ? minuteMs : 20_000);
+  const medianGapMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
+  const timeoutMs = Math.max(2 * medianGapMs, service.health === 'Fail' ? minuteMs : 20_000);
   // Events are read only once a minute, so the quiet time is measured up to the last read if that is recent.
   const quietMs = (now - readAt < 2 * minuteMs ? readAt : now) - last.at;
-  const isRecent = quietMs < patienceMs && now - (service.changedAt ?? now) < patienceMs;
-  if (!isExit(service) && !(service.state === 'Running' && isRecent)) return null;
+  const isRecent = quietMs < timeoutMs && now - (service.changedAt ?? now) < timeoutMs;
+  if (!isUnexpectedExit(service) && !(service.state === 'Running' && isRecent)) return null;
   return { exits: exits.length, since: exits.at(-1)?.at ?? last.at, message: last.message };
 }
 
 /** Groups the service events in the kernel log by service, newest first, with times by the machine's clock. */
-const eventsInKernelLog = oncePerLog((lines: readonly string[]) => {
+const parseKernelServiceEvents = memoizeByLog((lines: readonly string[]) => {
   const events = lines.flatMap((line) => {
     const [, id, state, message] = /\[talos\] service\[([^\]]+)\]\((\w+)\): (.*)/.exec(line) ?? [];
-    const at = id === undefined ? null : readLine(line, 0).time;
+    const at = id === undefined ? null : parseLogLine(line, 0).time;
     return at === null || state === undefined || message === undefined ? [] : { id, state, message, at };
   });
   return Map.groupBy(events.toSorted((a, b) => a.at - b.at).toReversed(), ({ id }) => id);
 });
 
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
-export function findRestartLoop(service: Service, { node, now, getDetail }: Machine): RestartLoop | null {
+export function findRestartLoop(
+  service: TalosService,
+  { node, now, getDetail }: ServiceCheckInput,
+): RestartLoop | null {
   const own = getDetail('serviceHistory', service.id);
   const log = getDetail('kernelLog');
-  const logged = (eventsInKernelLog(lastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
+  const logged = (parseKernelServiceEvents(getLastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
     ...event,
     at: event.at - node.clockDifferenceMs,
   }));
   const loops = [
-    loopIn(lastValue(own)?.events ?? [], service, own.status === 'ok' ? own.at : now, now),
-    loopIn(logged, service, log.status === 'ok' ? log.at : now, now),
+    findLoopInEvents(getLastValue(own)?.events ?? [], service, own.status === 'ok' ? own.at : now, now),
+    findLoopInEvents(logged, service, log.status === 'ok' ? log.at : now, now),
   ];
   // Either source may have lost its oldest events, so use the one with more exits.
   return loops.flatMap((loop) => loop ?? []).toSorted((a, b) => b.exits - a.exits)[0] ?? null;
@@ -86,44 +94,47 @@ export function findRestartLoop(service: Service, { node, now, getDetail }: Mach
 /** A boot or a few changes to the machine config restart a service fewer times than this. */
 const minLoopStops = 5;
 
-export interface Repeated extends Recurrence {
+export interface RepeatedEvent extends Recurrence {
   /** This is the message of the latest occurrence. */
   readonly message: string;
 }
 
-function repeatedEvent(
-  { id }: Service,
-  { node, now, getDetail }: Machine,
+function findRepeatedEvent(
+  { id }: TalosService,
+  { node, now, getDetail }: ServiceCheckInput,
   minCount: number,
-  counts: (event: Events[number], before: Events[number] | undefined) => boolean,
-): Repeated | null {
-  const seriesIn = (events: Events, aheadMs: number): readonly Repeated[] => {
-    const wanted = events.filter((event, index) => counts(event, events[index + 1]));
-    const times = wanted.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
+  isMatch: (event: ServiceEvents[number], before: ServiceEvents[number] | undefined) => boolean,
+): RepeatedEvent | null {
+  const findSeries = (events: ServiceEvents, aheadMs: number): readonly RepeatedEvent[] => {
+    const matching = events.filter((event, index) => isMatch(event, events[index + 1]));
+    const times = matching.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
     const series = findRecurrence(times, now, maxExitGapMs);
-    return series && wanted[0] ? [{ ...series, message: wanted[0].message }] : [];
+    return series && matching[0] ? [{ ...series, message: matching[0].message }] : [];
   };
   const all = [
-    ...seriesIn(eventsInKernelLog(lastValue(getDetail('kernelLog')) ?? []).get(id) ?? [], node.clockDifferenceMs),
-    ...seriesIn(lastValue(getDetail('serviceHistory', id))?.events ?? [], 0),
+    ...findSeries(
+      parseKernelServiceEvents(getLastValue(getDetail('kernelLog')) ?? []).get(id) ?? [],
+      node.clockDifferenceMs,
+    ),
+    ...findSeries(getLastValue(getDetail('serviceHistory', id))?.events ?? [], 0),
   ];
   return all.find(({ times }) => times.length >= minCount) ?? null;
 }
 
 /** Talos logs these when someone applies a machine config, or stops or restarts a service. */
-const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
+const userRequestPattern = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
 /** A controller can stop and start a service forever, although it is healthy again within seconds each time. */
-export function findStopStartLoop(service: Service, machine: Machine): Repeated | null {
-  const loop = repeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
+export function findStopStartLoop(service: TalosService, machine: ServiceCheckInput): RepeatedEvent | null {
+  const loop = findRepeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
   const { node, now, getDetail, changes = [] } = machine;
   const logged = [
-    ...(lastValue(getDetail('kernelLog')) ?? []),
-    ...(lastValue(getDetail('serviceLog', 'machined')) ?? []),
+    ...(getLastValue(getDetail('kernelLog')) ?? []),
+    ...(getLastValue(getDetail('serviceLog', 'machined')) ?? []),
   ]
-    .filter((line) => request.test(line))
-    .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
+    .filter((line) => userRequestPattern.test(line))
+    .map((line) => (parseLogLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
   // A restart that someone requested is not a failure.
   const times = loop.times.filter((at) => !requests.some((requestedAt) => Math.abs(at - requestedAt) < 30_000));
@@ -131,8 +142,8 @@ export function findStopStartLoop(service: Service, machine: Machine): Repeated 
 }
 
 /** Detects a service that keeps turning unhealthy without a restart. The failed check after a start is ignored. */
-export const findHealthFlapping = (service: Service, machine: Machine): Repeated | null =>
-  repeatedEvent(
+export const findHealthFlapping = (service: TalosService, machine: ServiceCheckInput): RepeatedEvent | null =>
+  findRepeatedEvent(
     service,
     machine,
     3,
@@ -140,26 +151,29 @@ export const findHealthFlapping = (service: Service, machine: Machine): Repeated
   );
 
 /** The services of a healthy machine are up and stable by this time after the boot. */
-const settlesMs = 90_000;
+const bootSettleMs = 90_000;
 /** If a service loops on even more nodes, the cause is the same. */
 const maxNodesPerService = 30;
 /** Reading each service's events starts a process. */
 const maxServicesToRead = 6;
 
 /** Selects running services that are unhealthy, or that changed recently and long after the boot. */
-export function historiesToRead(
+export function listHistoriesToRead(
   nodes: readonly NodeRecord[],
   now: number,
 ): readonly { readonly id: string; readonly addresses: readonly string[] }[] {
   const suspects = nodes.flatMap((node) => {
-    const from = Math.max(now - maxExitGapMs, (bootedAt(node) ?? 0) + settlesMs);
-    return (lastValue(node.facts.services) ?? [])
-      .filter((one) => isExit(one) || (one.state === 'Running' && (isDown(one) || (one.changedAt ?? 0) > from)))
+    const from = Math.max(now - maxExitGapMs, (getBootTime(node) ?? 0) + bootSettleMs);
+    return (getLastValue(node.facts.services) ?? [])
+      .filter(
+        (one) =>
+          isUnexpectedExit(one) || (one.state === 'Running' && (isServiceDown(one) || (one.changedAt ?? 0) > from)),
+      )
       .map((service) => ({ service, address: node.address }));
   });
   const downFirst = suspects.toSorted(
     ({ service: a }, { service: b }) =>
-      Number(isDown(b)) - Number(isDown(a)) || (b.changedAt ?? 0) - (a.changedAt ?? 0),
+      Number(isServiceDown(b)) - Number(isServiceDown(a)) || (b.changedAt ?? 0) - (a.changedAt ?? 0),
   );
   return [...Map.groupBy(downFirst, ({ service }) => service.id)]
     .slice(0, maxServicesToRead)

@@ -1,11 +1,11 @@
-import type { Service } from '../node.ts';
+import type { TalosService } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
 
-type Advice = Pick<DoctorFinding, 'next' | 'fix'>;
+type WaitRemedy = Pick<DoctorFinding, 'next' | 'fix'>;
 
-const upgrade = { does: 'upgrade' } as const;
+const upgradeFix = { does: 'upgrade' } as const;
 
-function ofFile(path: string): Advice {
+function getMissingFileRemedy(path: string): WaitRemedy {
   if (path.startsWith('/dev/virtio-ports/')) {
     return {
       next: `The hypervisor provides ${path}. Enable the guest agent in the settings of the VM, then stop and start the VM. On other machines, use an image without this extension.`,
@@ -14,24 +14,24 @@ function ofFile(path: string): Advice {
   return /^\/(?:dev|sys|proc)\//.test(path)
     ? {
         next: `A driver creates ${path}. Check that the machine has the device and that machine.kernel.modules lists its module. If the image lacks the module, upgrade to one that has it.`,
-        fix: upgrade,
+        fix: upgradeFix,
       }
     : {
         next: `It starts once ${path} exists. Check whether the machine config or another service should create it.`,
       };
 }
 
-function ofService(id: string, services: readonly Service[]): Advice {
+function getDependencyRemedy(id: string, services: readonly TalosService[]): WaitRemedy {
   if (services.some((one) => one.id === id)) return { next: `It starts once ${id} is up. Check ${id} first.` };
   return id.startsWith('ext-')
-    ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgrade }
+    ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgradeFix }
     : {
         next: `Talos has not started ${id} yet. Check the kernel log for the boot step that blocks it.`,
       };
 }
 
 /** Talos services also wait for these conditions. The most basic one comes first. */
-const conditions: readonly (readonly [words: RegExp, next: string])[] = [
+const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
   [/\bvolumes .* to be mounted/, 'It starts once its volumes are mounted. Check them in the disks tab.'],
   [/\bnetwork\b/, 'It needs an address, a route and a host name. Check them in the network tab.'],
   [/\btime sync/, 'It starts once the clock is synchronised. Check that the machine can reach a time server.'],
@@ -46,7 +46,7 @@ const conditions: readonly (readonly [words: RegExp, next: string])[] = [
 ];
 
 /** Chooses a remedy by what the service is waiting for. A restart would only wait for the same thing. */
-export function adviceForWait({ id, message }: Service, services: readonly Service[]): Advice {
+export function getWaitingServiceRemedy({ id, message }: TalosService, services: readonly TalosService[]): WaitRemedy {
   if (message.includes('extension service config')) {
     return {
       next: `Add an ExtensionServiceConfig named ${id.replace(/^ext-/, '')} to the machine config. If you do not need the extension, use an image without it.`,
@@ -54,9 +54,9 @@ export function adviceForWait({ id, message }: Service, services: readonly Servi
   }
   const [, path] = /\bfile "([^"]+)"/.exec(message) ?? [];
   const [, other] = /\bservice "([^"]+)"/.exec(message) ?? [];
-  const [, next] = conditions.find(([pattern]) => pattern.test(message.replace(/"[^"]*"/g, ''))) ?? [];
+  const [, next] = conditionRemedies.find(([pattern]) => pattern.test(message.replace(/"[^"]*"/g, ''))) ?? [];
   if (next !== undefined) return { next };
-  if (other !== undefined) return ofService(other, services);
-  if (path !== undefined) return ofFile(path);
+  if (other !== undefined) return getDependencyRemedy(other, services);
+  if (path !== undefined) return getMissingFileRemedy(path);
   return { next: 'It starts once this condition is met. Check the machined log for what blocks it.' };
 }

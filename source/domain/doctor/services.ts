@@ -1,18 +1,24 @@
 import type { FindingName } from '../finding-kinds.ts';
-import { countServices, formatLastEvent, hasServiceFailed, isDown, serviceReason } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import type { Service } from '../node.ts';
+import { countServices, describeServiceProblem, formatLastEvent, hasServiceFailed, isServiceDown } from '../health.ts';
+import { getLastValue } from '../loaded.ts';
+import type { TalosService } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
-import { buildNodeCheck, type DoctorCheck, type EvidenceLog, type FindingPlace, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type EvidenceLog, type FindingLink, type NodeFinding } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
-import { findHealthFlapping, findRestartLoop, findStopStartLoop, isExit, type RestartLoop } from './service-loop.ts';
-import { adviceForWait } from './service-waits.ts';
+import {
+  findHealthFlapping,
+  findRestartLoop,
+  findStopStartLoop,
+  isUnexpectedExit,
+  type RestartLoop,
+} from './service-loop.ts';
+import { getWaitingServiceRemedy } from './service-waits.ts';
 import { findKeyErrorLines } from './witness-words.ts';
 
-type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
+type ServiceCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 
-interface Reason {
+interface StartErrorRule {
   readonly words: RegExp;
   readonly name: FindingName;
   /** This text follows the service's name. */
@@ -21,7 +27,7 @@ interface Reason {
 }
 
 /** These rules match Talos and containerd messages that explain why a service is not up. */
-const reasons: readonly Reason[] = [
+const startErrorRules: readonly StartErrorRule[] = [
   {
     words: /failed to pull|failed to resolve reference/,
     name: 'image-pull',
@@ -43,23 +49,27 @@ const reasons: readonly Reason[] = [
 ];
 
 /** In these states, the service's log has the cause. In others, its last event says what it is waiting for. */
-const withLog: readonly string[] = ['Running', 'Stopping'];
+const statesWithUsefulLog: readonly string[] = ['Running', 'Stopping'];
 
 /** A service that failed before it ran, e.g. because its image is missing, has no log to open. */
-export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
-  (withLog.includes(state) || hasServiceFailed({ state, message }) || isExit({ message })) &&
+export const getServiceFindingLink = ({
+  id,
+  state,
+  message,
+}: Pick<TalosService, 'id' | 'state' | 'message'>): FindingLink =>
+  (statesWithUsefulLog.includes(state) || hasServiceFailed({ state, message }) || isUnexpectedExit({ message })) &&
   !/failed to run pre stage/i.test(message)
     ? { log: id }
     : { tab: 'services' };
 
-const isExtension = (id: string): boolean => id.startsWith('ext-');
+const isExtensionService = (id: string): boolean => id.startsWith('ext-');
 
 /** Newer Talos versions append the last log lines to an exit event, as a quoted Go string. */
 function parseLastLogLine(message: string, wasKilled: boolean): string | null {
   const [, quoted] = / \(last log "(.*)/.exec(message) ?? [];
   const lines = (quoted ?? '')
     .replace(/"\)$/, '')
-    .replace(/\\(["\\n])/g, (_, sign: string) => (sign === 'n' ? '\n' : sign))
+    .replace(/\\(["\\n])/g, (_, character: string) => (character === 'n' ? '\n' : character))
     .split('\n')
     .filter(Boolean);
   return findKeyErrorLines(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
@@ -72,7 +82,7 @@ function describeExit(message: string): string {
 }
 
 /** The last line of a panic is only the bottom of its stack. */
-const withoutStack = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
+const omitStackFrame = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
 
 /** A container that could not be created wrote nothing, so its log is from an earlier run. */
 const getLastRunLogs = (name: string, exit: string, wasKilled: boolean): readonly EvidenceLog[] =>
@@ -81,18 +91,18 @@ const getLastRunLogs = (name: string, exit: string, wasKilled: boolean): readonl
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
 
 /** Talos already restarts the service every few seconds, so another restart would not help. */
-function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
+function buildExitFinding(service: TalosService, loop: RestartLoop | null): NodeFinding {
   const { id, changedAt } = service;
   const { message } = loop ?? service;
   const exit = describeExit(message);
-  const known = reasons.find(({ words }) => words.test(message));
+  const known = startErrorRules.find(({ words }) => words.test(message));
   // Other errors may have a process ID in them, and would look like a new problem each time.
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
-  const lastLog = withoutStack(parseLastLogLine(message, wasKilled));
-  const settings = isExtension(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';
+  const lastLog = omitStackFrame(parseLastLogLine(message, wasKilled));
+  const settings = isExtensionService(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';
   return {
-    name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),
+    name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
     gravity: 'bad',
     hasFailed: true,
@@ -110,9 +120,12 @@ function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
 }
 
 /** The service is down but has not exited. Talos restarts only the kubelet and extensions on request. */
-function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFinding, 'next' | 'fix'> {
+function getDownServiceRemedy(
+  service: TalosService,
+  services: readonly TalosService[],
+): Pick<NodeFinding, 'next' | 'fix'> {
   const { id, state, message } = service;
-  if (state === 'Waiting') return adviceForWait(service, services);
+  if (state === 'Waiting') return getWaitingServiceRemedy(service, services);
   if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
   if (state !== 'Running' && state !== 'Failed') {
     return {
@@ -149,19 +162,19 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
       };
 }
 
-function downFinding(service: Service, { node, getDetail }: Machine): NodeFinding {
+function buildDownFinding(service: TalosService, { node, getDetail }: ServiceCheckInput): NodeFinding {
   const { id, state, message, changedAt } = service;
-  const known = reasons.find(({ words }) => words.test(message));
+  const known = startErrorRules.find(({ words }) => words.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
-  const health = state === 'Running' ? (lastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
+  const health = state === 'Running' ? (getLastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
   return {
-    name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),
+    name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
     gravity: hasServiceFailed(service) ? 'bad' : 'warning',
     // The whole event is in the evidence.
-    text: known ? `${id} ${known.text}` : serviceReason(service),
-    ...(known ? { next: known.next } : adviceFor(service, lastValue(node.facts.services) ?? [])),
-    opens: placeOfService(service),
+    text: known ? `${id} ${known.text}` : describeServiceProblem(service),
+    ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastValue(node.facts.services) ?? [])),
+    opens: getServiceFindingLink(service),
     since: changedAt,
     evidence: [
       ...(message.includes(health) ? [] : [{ label: 'health check', text: health }]),
@@ -170,9 +183,9 @@ function downFinding(service: Service, { node, getDetail }: Machine): NodeFindin
   };
 }
 
-function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFinding {
+function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence): NodeFinding {
   return {
-    name: isExtension(id) ? 'extension' : 'service',
+    name: isExtensionService(id) ? 'extension' : 'service',
     key: `service:${id}`,
     gravity: 'bad',
     hasFailed: true,
@@ -186,7 +199,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFind
   };
 }
 
-function flappingFindings(service: Service, machine: Machine): readonly NodeFinding[] {
+function findFlappingService(service: TalosService, machine: ServiceCheckInput): readonly NodeFinding[] {
   const { id } = service;
   const flaps = service.state === 'Running' ? findHealthFlapping(service, machine) : null;
   if (!flaps) return [];
@@ -205,20 +218,20 @@ function flappingFindings(service: Service, machine: Machine): readonly NodeFind
   ];
 }
 
-function serviceFindings(service: Service, machine: Machine): readonly NodeFinding[] {
+function findServiceProblems(service: TalosService, machine: ServiceCheckInput): readonly NodeFinding[] {
   const loop = findRestartLoop(service, machine);
-  if (loop || isExit(service)) return [exitFinding(service, loop)];
-  const orderly = findStopStartLoop(service, machine);
-  if (orderly) return [orderlyFinding(service, orderly)];
-  if (isDown(service)) return [downFinding(service, machine)];
-  return flappingFindings(service, machine);
+  if (loop || isUnexpectedExit(service)) return [buildExitFinding(service, loop)];
+  const stopStartLoop = findStopStartLoop(service, machine);
+  if (stopStartLoop) return [buildStopStartFinding(service, stopStartLoop)];
+  if (isServiceDown(service)) return [buildDownFinding(service, machine)];
+  return findFlappingService(service, machine);
 }
 
-export const examineServices = (machine: Machine): DoctorCheck =>
+export const checkServices = (machine: ServiceCheckInput): DoctorCheck =>
   buildNodeCheck(machine.node, {
     name: 'services',
     command: 'service',
     loaded: machine.node.facts.services,
-    findings: (services) => services.flatMap((service) => serviceFindings(service, machine)),
+    findings: (services) => services.flatMap((service) => findServiceProblems(service, machine)),
     fine: (services) => `${countServices(services).up} up`,
   });

@@ -1,37 +1,37 @@
-import { lastValue } from '../loaded.ts';
-import { containerParts, staticPods } from '../logs/source.ts';
-import { nodeName, roleOfNode } from '../node.ts';
-import { bootedAt } from '../on-the-way.ts';
-import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
-import { counted } from '../words.ts';
-import { apiServerCheck, apiServerKey } from './api-server.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
+import { getLastValue } from '../loaded.ts';
+import { parseContainerId, staticPodNames } from '../logs/source.ts';
+import { getNodeRole, nodeName } from '../node.ts';
+import { getBootTime } from '../on-the-way.ts';
+import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
+import { pluralize } from '../words.ts';
+import { apiServerFindingKey, checkApiServer } from './api-server.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding, toLocalClock } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import {
-  aboutPod,
-  crashesInLog,
-  exitedPods,
+  buildPodFindingFields,
+  countCrashesInLog,
+  findExitedPods,
   isBetweenCrashes,
-  longRunMs,
+  isRestartingOften,
+  minStableRunMs,
   type PodFailure,
-  restartsOften,
 } from './pod-failure.ts';
 
 /** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */
 export const getControlPlaneComponent = (id: string): string | undefined =>
-  staticPods.find((name) => id.startsWith(`kube-system/${name}-`));
+  staticPodNames.find((name) => id.startsWith(`kube-system/${name}-`));
 
-function isInLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
+function isInCrashLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
   const ahead = node.clockDifferenceMs;
-  return isBetweenCrashes(pod, now + ahead) || restartsOften(pod, now + ahead, (bootedAt(node) ?? 0) + ahead);
+  return isBetweenCrashes(pod, now + ahead) || isRestartingOften(pod, now + ahead, (getBootTime(node) ?? 0) + ahead);
 }
 
 /** The scheduler and controller manager exit a few times while they wait for the API server, so they get more tries. */
 const getCrashFailureFields = (id: string, diagnosed: DiagnosedNode) =>
-  crashesInLog(id, diagnosed) >= (getControlPlaneComponent(id) === 'kube-apiserver' ? 3 : 5) &&
+  countCrashesInLog(id, diagnosed) >= (getControlPlaneComponent(id) === 'kube-apiserver' ? 3 : 5) &&
   ({ hasFailed: true } as const);
 
-function podFinding(
+function buildStaticPodFinding(
   pod: PodFailure & Partial<StaticPod>,
   diagnosed: DiagnosedNode,
   containers: readonly Container[],
@@ -42,25 +42,26 @@ function podFinding(
   // The node name is removed so that the same problem on several nodes is reported once.
   const name = container ?? id.replace(/^kube-system\//, '').replace(`-${nodeName(node)}`, '');
   const hasCrashed =
-    isInLoop(pod, { node, now }) ||
+    isInCrashLoop(pod, { node, now }) ||
     (lastExit !== undefined && !running) ||
-    exitedPods(containers).some((one) => one.id === id);
-  const about = aboutPod({ ...pod, ...(container && { container }) }, containers, hasCrashed);
+    findExitedPods(containers).some((one) => one.id === id);
+  const podFields = buildPodFindingFields({ ...pod, ...(container && { container }) }, containers, hasCrashed);
   const conditions = [phase ?? [], unmet].flat().map((text) => ({ label: 'why', text }));
   return {
-    ...about,
+    ...podFields,
     name: 'static-pods',
     key: `static-pod:${name}`,
     // These components exit whenever they lose their lease, and another control plane then takes over.
-    gravity: isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
+    gravity:
+      isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= minStableRunMs ? 'notice' : 'warning',
     ...getCrashFailureFields(id, diagnosed),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
-    since: isReady ? null : toOurClock(node, changedAt),
-    evidence: about.evidence.length > 0 ? about.evidence : conditions,
+    since: isReady ? null : toLocalClock(node, changedAt),
+    evidence: podFields.evidence.length > 0 ? podFields.evidence : conditions,
   };
 }
 
-const none: NodeFinding = {
+const noStaticPodsFinding: NodeFinding = {
   name: 'static-pods',
   key: 'static-pods',
   gravity: 'bad',
@@ -77,52 +78,56 @@ const none: NodeFinding = {
 };
 
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
-function unreported(diagnosed: DiagnosedNode, containers: readonly Container[]): readonly NodeFinding[] {
+function findUnreportedPodProblems(diagnosed: DiagnosedNode, containers: readonly Container[]): readonly NodeFinding[] {
   const own = containers.filter(({ id }) => getControlPlaneComponent(id) !== undefined);
-  if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, diagnosed, own));
-  return diagnosed.getDetail('pods').status === 'failed' ? [] : [none];
+  if (own.length > 0) return findExitedPods(own).map((pod) => buildStaticPodFinding(pod, diagnosed, own));
+  return diagnosed.getDetail('pods').status === 'failed' ? [] : [noStaticPodsFinding];
 }
 
 /** Adds the pod's last exit and logs to an API server finding from the live view. */
-function withPod(finding: DoctorFinding, diagnosed: DiagnosedNode, containers: readonly Container[]): DoctorFinding {
+function withApiServerPodDetails(
+  finding: DoctorFinding,
+  diagnosed: DiagnosedNode,
+  containers: readonly Container[],
+): DoctorFinding {
   const isServer = ({ id }: { readonly id: string }): boolean => getControlPlaneComponent(id) === 'kube-apiserver';
   const listed = containers.find(isServer);
   const pod =
-    lastValue(diagnosed.getDetail('staticPods'))?.find(isServer) ??
-    (listed && { id: containerParts(listed.id).pod, restarts: null });
+    getLastValue(diagnosed.getDetail('staticPods'))?.find(isServer) ??
+    (listed && { id: parseContainerId(listed.id).pod, restarts: null });
   if (!pod) {
     const hasNone =
       diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => getControlPlaneComponent(id));
     // Without static pods, there is no API server log to check.
-    return hasNone ? { ...finding, ...none, key: finding.key } : finding;
+    return hasNone ? { ...finding, ...noStaticPodsFinding, key: finding.key } : finding;
   }
-  const isUp = containers.some((one) => one.isInPod && isServer(one) && isRunning(one));
+  const isUp = containers.some((one) => one.isInPod && isServer(one) && isContainerRunning(one));
   const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
-  const { next, ...about } = aboutPod({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
-  const since = 'isReady' in pod && !pod.isReady ? toOurClock(diagnosed.node, pod.changedAt) : null;
-  return { ...finding, ...about, ...getCrashFailureFields(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
+  const { next, ...podFields } = buildPodFindingFields({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
+  const since = 'isReady' in pod && !pod.isReady ? toLocalClock(diagnosed.node, pod.changedAt) : null;
+  return { ...finding, ...podFields, ...getCrashFailureFields(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
 }
 
-export function staticPodsCheck(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const { node, now, getDetail } = diagnosed;
-  if (roleOfNode(node) !== 'controlplane') return [];
-  const containers = lastValue(getDetail('pods')) ?? [];
-  const server = apiServerCheck({ node }).map((check) => ({
+  if (getNodeRole(node) !== 'controlplane') return [];
+  const containers = getLastValue(getDetail('pods')) ?? [];
+  const server = checkApiServer({ node }).map((check) => ({
     ...check,
-    findings: check.findings.map((one) => withPod(one, diagnosed, containers)),
+    findings: check.findings.map((one) => withApiServerPodDetails(one, diagnosed, containers)),
   }));
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
   function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
-    const failing = pods.filter((pod) => pod.isReady === false || isInLoop(pod, { node, now }));
+    const failing = pods.filter((pod) => pod.isReady === false || isInCrashLoop(pod, { node, now }));
     const podFindings =
       pods.length === 0
-        ? unreported(diagnosed, containers)
-        : failing.map((pod) => podFinding(pod, diagnosed, containers));
-    if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerKey)) return podFindings;
+        ? findUnreportedPodProblems(diagnosed, containers)
+        : failing.map((pod) => buildStaticPodFinding(pod, diagnosed, containers));
+    if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerFindingKey)) return podFindings;
     const next = 'It needs the API server on this node. Fix that first.';
     return podFindings
-      .filter(({ key }) => !isServerKnown || (key !== apiServerKey && key !== none.key))
-      .map((one) => (staticPods.slice(1).some((name) => one.key.endsWith(name)) ? { ...one, next } : one));
+      .filter(({ key }) => !isServerKnown || (key !== apiServerFindingKey && key !== noStaticPodsFinding.key))
+      .map((one) => (staticPodNames.slice(1).some((name) => one.key.endsWith(name)) ? { ...one, next } : one));
   }
   return [
     ...server,
@@ -131,7 +136,7 @@ export function staticPodsCheck(diagnosed: DiagnosedNode): readonly DoctorCheck[
       command: 'get staticpodstatus',
       loaded: getDetail('staticPods'),
       findings,
-      fine: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${counted(pods.length, 'pod')} ready`),
+      fine: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${pluralize(pods.length, 'pod')} ready`),
     }),
   ];
 }

@@ -1,37 +1,37 @@
-import { bytesText } from '../bytes.ts';
-import { type DiskHealth, isNeverThere, isTroubled, type VolumeStatus } from '../disks.ts';
+import { formatBytes } from '../bytes.ts';
+import { type DiskHealth, hasVolumeProblem, isContainerMetaVolume, type VolumeStatus } from '../disks.ts';
 import { type FileSystem, listFileSystems } from '../file-systems.ts';
-import { getLoadError, lastValue } from '../loaded.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import { counted } from '../words.ts';
-import { buildNodeCheck, type DoctorCheck, type NodeFinding, toOurClock } from './finding.ts';
-import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
-import { isEnding } from './machine.ts';
+import { pluralize } from '../words.ts';
+import { buildNodeCheck, type DoctorCheck, type NodeFinding, toLocalClock } from './finding.ts';
+import { buildDiskEvidence, createDiskResolver, formatDiskLabel, systemVolumeNames } from './kernel-devices.ts';
+import { isGoingDown } from './machine.ts';
 import type { DiagnosedNode } from './patient.ts';
 
-const sizeText = (bytes: number | null): string => (bytes === null ? '–' : bytesText(bytes));
+const formatSize = (bytes: number | null): string => (bytes === null ? '–' : formatBytes(bytes));
 
 /** Pod and user volumes hold no Talos data, and pod volumes are often meant to be nearly full. */
-const ofPods = '/var/lib/kubelet/';
-const ofUser = '/var/mnt/';
+const podVolumePrefix = '/var/lib/kubelet/';
+const userVolumePrefix = '/var/mnt/';
 
-function fullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
+function diskFullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
-  const [place = ''] = places;
-  const isOfPod = place.startsWith(ofPods);
-  if (fullness === null || (isOfPod && fullness !== 'full')) return [];
-  const room = `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
+  const [mountPoint = ''] = places;
+  const isPodVolume = mountPoint.startsWith(podVolumePrefix);
+  if (fullness === null || (isPodVolume && fullness !== 'full')) return [];
+  const freeText = `${formatSize(availableBytes)} of ${formatSize(totalBytes)} free`;
   // This is a warning because the kubelet evicts pods before its own disk is full.
-  const filling = place.startsWith(ofUser) ? 'notice' : 'warning';
+  const filling = mountPoint.startsWith(userVolumePrefix) ? 'notice' : 'warning';
   const used = Math.round(usedPercent ?? 0);
   const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';
   return [
     {
       name: 'disk-full',
-      key: `full:${place}`,
-      gravity: fullness !== 'full' ? filling : isOfPod ? 'warning' : 'bad',
-      ...((isOfPod || place.startsWith(ofUser)) && { isAlone: true }),
-      text: `${place} ${words}: ${used} % used, ${room}`,
+      key: `full:${mountPoint}`,
+      gravity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
+      ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
+      text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
       next: 'Free some space. The usage command shows what fills it.',
       opens: { tab: 'disks' },
     },
@@ -43,12 +43,12 @@ export const fileSystemsCheck = ({ node, getDetail }: DiagnosedNode): DoctorChec
     name: 'file systems',
     command: 'mounts',
     loaded: getDetail('mounts'),
-    findings: (mounts) => listFileSystems(mounts).flatMap(fullFindings),
-    fine: (mounts) => `${counted(listFileSystems(mounts).length, 'file system')} with free space`,
+    findings: (mounts) => listFileSystems(mounts).flatMap(diskFullFindings),
+    fine: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 
 /** The patterns match errors from Talos' volume manager. The first match wins. */
-const volumeAdvice: readonly (readonly [RegExp, string])[] = [
+const volumeRemedies: readonly (readonly [RegExp, string])[] = [
   [/input\/output error/, 'Check its disk: the kernel log shows why it cannot be read or written.'],
   [/still in use|resource busy/, 'Something still uses it, usually a pod or a network volume. Its data is intact.'],
   [
@@ -72,25 +72,25 @@ const volumeAdvice: readonly (readonly [RegExp, string])[] = [
 function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
-  const holdsBoot = name.startsWith('/dev/') && lastValue(node.facts.machineStatus)?.stage === 'booting';
+  const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
   return {
     name: 'volume',
     key: `volume:${name}`,
     gravity: hasFailed ? 'bad' : 'warning',
     text: `volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}${error === null ? '' : `: ${error}`}`,
     next:
-      volumeAdvice.find(([words]) => words.test(error ?? ''))?.[1] ??
+      volumeRemedies.find(([words]) => words.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
-    ...(!systemVolumes.includes(name) && !holdsBoot && { isAlone: true }),
+    ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     opens: { tab: 'disks' },
-    since: toOurClock(node, changedAt),
+    since: toLocalClock(node, changedAt),
     evidence: error === null ? [] : [{ label: 'error', text: error }],
   };
 }
 
 /** Talos closes every volume before a reboot. */
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
-  phase === 'closed' && error === null && isEnding(node);
+  phase === 'closed' && error === null && isGoingDown(node);
 
 export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
@@ -99,9 +99,9 @@ export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
     loaded: getDetail('volumes'),
     findings: (volumes) =>
       volumes
-        .filter((one) => isTroubled(one) && !isNeverThere(node, one) && !isClosedOnPurpose(node, one))
+        .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
         .map((one) => volumeFinding(one, node)),
-    fine: (volumes) => `${counted(volumes.length, 'volume')} ready`,
+    fine: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
   });
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
@@ -109,17 +109,17 @@ export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck
   const loaded = diagnosed.getDetail('diskHealth');
   // Talos reports no SMART status before version 1.15.
   if (getLoadError(loaded)?.kind === 'unimplemented') return [];
-  const failing = ({ id, message }: DiskHealth): NodeFinding => {
-    const disk = diskFinder(diagnosed, [])(id);
+  const toFinding = ({ id, message }: DiskHealth): NodeFinding => {
+    const disk = createDiskResolver(diagnosed, [])(id);
     return {
       name: 'disk',
       key: `smart:${id}`,
       gravity: 'bad',
       isAlone: true,
-      text: `${diskTitle(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
+      text: `${formatDiskLabel(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
       next: 'Back up its data now, then replace the disk.',
       opens: { tab: 'disks' },
-      evidence: diskEvidence(disk),
+      evidence: buildDiskEvidence(disk),
     };
   };
   return [
@@ -127,8 +127,8 @@ export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck
       name: 'disk health',
       command: 'get smartstatuses',
       loaded,
-      findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(failing),
-      fine: (disks) => `${counted(disks.length, 'disk')} healthy`,
+      findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(toFinding),
+      fine: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
     }),
   ];
 }

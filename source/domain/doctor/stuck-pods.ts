@@ -1,20 +1,20 @@
 import { kubectlLine } from '../command-line.ts';
 import type { DoctorFinding } from './finding.ts';
-import { isHarmlessIn } from './harmless.ts';
+import { isHarmlessMessage } from './harmless.ts';
 import type { PodWarning } from './kubernetes.ts';
-import { exitText, isBetweenCrashes } from './pod-failure.ts';
+import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
-import { getWorkloadName, isSystemPod, keepsExiting, podStartMs, servesNode } from './system-pods.ts';
+import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
-type State = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
+type StuckState = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
 
-const runs = (state: State): boolean => state === 'crashing' || state === 'not ready';
+const hasStarted = (state: StuckState): boolean => state === 'crashing' || state === 'not ready';
 
 interface StuckPod {
   readonly id: string;
   readonly node: string;
-  readonly state: State;
+  readonly state: StuckState;
   readonly since: number | null;
   /** The reason of the pod's last event. It is empty if the pod has no event. */
   readonly reason: string;
@@ -26,48 +26,48 @@ interface StuckPod {
 }
 
 /** This is 128 plus the signal number of SIGILL, which means that the CPU lacks an instruction. */
-const illegalInstruction = 132;
+const sigillExitCode = 132;
 
 /** Matches scheduler errors about missing huge pages, storage or plugin devices such as nvidia.com/gpu. */
-const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
+const missingDevicePattern = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
 
 /** Of the many reasons why a container may fail to start, only this one is caused by its image. */
-const lacksProgram = /\bexec: /;
+const missingProgramPattern = /\bexec: /;
 
 const getPodId = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
 /** Returns the failure state of a pod whose containers have started, or null if it is not failing. */
-function getStartedPodState(pod: NonNullable<PodWarning['pod']>, now: number): State | null {
+function getStartedPodState(pod: NonNullable<PodWarning['pod']>, now: number): StuckState | null {
   const { id, isReady, running, lastExit } = pod;
-  if (isBetweenCrashes(pod, now) || (!isReady && !running && keepsExiting(pod))) return 'crashing';
-  const isLate = !isReady && (running ? now - running.since >= podStartMs : (lastExit?.code ?? 0) !== 0);
+  if (isBetweenCrashes(pod, now) || (!isReady && !running && isPodCrashLooping(pod))) return 'crashing';
+  const isLate = !isReady && (running ? now - running.since >= podStartTimeoutMs : (lastExit?.code ?? 0) !== 0);
   return isLate && !getControlPlaneComponent(id) ? 'not ready' : null;
 }
 
-function getStuckState(warning: PodWarning, now: number): State | null {
+function getStuckState(warning: PodWarning, now: number): StuckState | null {
   const { pod, held, reason, at } = warning;
   // Image pull errors and system pods have their own findings.
   if (/Image/.test(reason)) return null;
   const failure = pod ? getStartedPodState(pod, now) : null;
-  if (failure !== 'crashing' && (at === null || now - at < podStartMs)) return null;
-  if (failure) return servesNode(warning) ? null : failure;
+  if (failure !== 'crashing' && (at === null || now - at < podStartTimeoutMs)) return null;
+  if (failure) return isNodeLevelPod(warning) ? null : failure;
   if (held) return `stuck in ${held.state}`;
   return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
 }
 
-const needsMachine = ({ pod, held, isDaemon }: PodWarning, message: string): boolean =>
+const isMachineRelated = ({ pod, held, isDaemon }: PodWarning, message: string): boolean =>
   pod?.runtimeClass !== undefined ||
-  pod?.lastExit?.code === illegalInstruction ||
-  (pod?.lastExit?.startError !== undefined && !lacksProgram.test(message)) ||
-  lacksDevice.test(message) ||
+  pod?.lastExit?.code === sigillExitCode ||
+  (pod?.lastExit?.startError !== undefined && !missingProgramPattern.test(message)) ||
+  missingDevicePattern.test(message) ||
   (isDaemon === true && held !== undefined);
 
-function describePodStatus({ pod, message }: PodWarning, state: State): string {
+function describePodStatus({ pod, message }: PodWarning, state: StuckState): string {
   if (state === 'not ready' && pod?.running) return 'it is running, but fails its readiness probe';
-  return pod?.lastExit ? (pod.lastExit.startError ?? exitText(pod)) : (pod?.waiting ?? message);
+  return pod?.lastExit ? (pod.lastExit.startError ?? describeLastExit(pod)) : (pod?.waiting ?? message);
 }
 
-function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly StuckPod[] {
+function findStuckPods(warnings: readonly PodWarning[], now: number): readonly StuckPod[] {
   const byPod = Map.groupBy(
     warnings.filter(({ object }) => object.startsWith('Pod/')),
     getPodId,
@@ -79,7 +79,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
       .at(-1);
     // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
     const waits = (one: PodWarning): PodWarning =>
-      event && isOfPlatform(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
+      event && isPlatformFailure(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
     const own = all.find((one) => getStuckState(waits(one), now));
     const state = own && getStuckState(waits(own), now);
     if (!own || !state) return [];
@@ -95,7 +95,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
         since: at,
         reason: lastEvent?.reason ?? '',
         message,
-        isMachineRelated: needsMachine(own, message),
+        isMachineRelated: isMachineRelated(own, message),
         isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
       },
     ];
@@ -103,40 +103,40 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
 }
 
 /** An application cannot cause these failures, except by naming a missing ConfigMap or Secret. */
-const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>): boolean =>
+const isPlatformFailure = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>): boolean =>
   /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
   !/(?:configmap|secret) "/.test(message);
 
-function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
+function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean {
   const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;
-  if (pods.some(({ isMachineRelated: isOfMachine }) => isOfMachine)) return true;
+  if (pods.some(({ isMachineRelated }) => isMachineRelated)) return true;
   if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
-  if (!runs(state)) return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
+  if (!hasStarted(state)) return pods.some(isPlatformFailure) || workloads >= 2 || pods.length >= 3;
   return workloads >= 3;
 }
 
-function adviceFor({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 'next' | 'run'> {
+function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 'next' | 'run'> {
   const [namespace = '', name = ''] = id.split('/');
-  const read =
+  const command =
     state === 'crashing'
       ? kubectlLine('logs', '--previous', '--all-containers', '-n', namespace, name)
       : kubectlLine('describe', 'pod', '-n', namespace, name);
   return {
-    next: runs(state)
+    next: hasStarted(state)
       ? `Check ${count === 1 ? 'its log for what it needs' : 'their logs for what they have in common'}, such as DNS, storage or a device.`
       : 'Fix the error that Kubernetes reports. It then retries automatically.',
-    ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: read }),
+    ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
   };
 }
 
-function podGroupFindings(same: readonly StuckPod[], key: string): readonly DoctorFinding[] {
-  const name = same[0] && isOfCluster(same, same[0].state) ? 'pods' : 'application';
-  const pods = name === 'pods' ? same : same.filter(({ isApplication }) => isApplication);
+function podGroupFindings(group: readonly StuckPod[], key: string): readonly DoctorFinding[] {
+  const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
+  const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
   const [first] = pods;
   if (!first) return [];
   const { state, reason, node, id } = first;
-  const place = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
-  const subject = pods.length === 1 ? `pod ${id}${place} is` : `${pods.length} pods${place} are`;
+  const nodeText = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
+  const subject = pods.length === 1 ? `pod ${id}${nodeText} is` : `${pods.length} pods${nodeText} are`;
   const times = pods.flatMap(({ since }) => since ?? []);
   return [
     {
@@ -146,7 +146,7 @@ function podGroupFindings(same: readonly StuckPod[], key: string): readonly Doct
       node: null,
       gravity: 'warning',
       text: `${subject} ${state}${reason && `: ${reason}`}`,
-      ...adviceFor(first, pods.length),
+      ...getRemedy(first, pods.length),
       isAlone: true,
       opens: { tab: 'containers' },
       since: times.length > 0 ? Math.min(...times) : null,
@@ -161,47 +161,50 @@ function podGroupFindings(same: readonly StuckPod[], key: string): readonly Doct
  */
 export function stuckPodFindings(
   warnings: readonly PodWarning[],
-  away: ReadonlySet<string>,
+  notReadyNodes: ReadonlySet<string>,
   now: number,
 ): readonly DoctorFinding[] {
-  const pods = stuckPodsIn(warnings, now).filter(({ node }) => (node === '' ? away.size === 0 : !away.has(node)));
+  const pods = findStuckPods(warnings, now).filter(({ node }) =>
+    node === '' ? notReadyNodes.size === 0 : !notReadyNodes.has(node),
+  );
   // Unready pods come last, because they often just wait for a pod that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
-  return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, same]) =>
-    podGroupFindings(same, key),
+  return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, group]) =>
+    podGroupFindings(group, key),
   );
 }
 
 /** If a controller keeps failing on one of these objects, some storage, address or pod is missing. */
-const platformObjects =
+const platformObjectPattern =
   /^(?:PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
-const hasOwnRule = /Rebooted|PodSecurity|failed calling webhook/;
+const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
-export function eventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
+export function warningEventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
       !object.startsWith('Pod/') &&
-      !hasOwnRule.test(`${reason} ${message}`) &&
-      !isHarmlessIn('event', reason) &&
-      now - (lastAt ?? 0) < 2 * podStartMs &&
-      (lastAt ?? 0) - (at ?? now) >= podStartMs,
+      !handledElsewherePattern.test(`${reason} ${message}`) &&
+      !isHarmlessMessage('event', reason) &&
+      now - (lastAt ?? 0) < 2 * podStartTimeoutMs &&
+      (lastAt ?? 0) - (at ?? now) >= podStartTimeoutMs,
   );
-  return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, same]) => ({
+  return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, group]) => ({
     name: 'events',
     key: `events:${reason}`,
-    subject: same
+    subject: group
       .map(({ object }) => object)
       .toSorted()
       .join(),
     node: null,
-    gravity: /Fail/.test(reason) && same.some(({ object }) => platformObjects.test(object)) ? 'warning' : 'notice',
+    gravity:
+      /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
     next: 'Fix the error that Kubernetes reports. It then retries automatically.',
     isAlone: true,
     opens: { tab: 'overview' },
-    since: Math.min(...same.map(({ at }) => at ?? now)),
-    evidence: same.slice(0, 3).map(({ object, message }) => ({
+    since: Math.min(...group.map(({ at }) => at ?? now)),
+    evidence: group.slice(0, 3).map(({ object, message }) => ({
       label: 'event',
       text: `${object}: ${cleanMessage(message)}`,
     })),
@@ -212,7 +215,7 @@ export function eventFindings(warnings: readonly PodWarning[], now: number): rea
 const minFailedRuns = 3;
 
 /** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
-export function jobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
+export function failedJobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.
   const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));

@@ -1,39 +1,49 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { type Loaded, lastValue } from '../loaded.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { DiagnosedNode } from './patient.ts';
-import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
+import {
+  buildPodFindingFields,
+  countCrashesInLog,
+  findExitedPods,
+  isBetweenCrashes,
+  minStableRunMs,
+  type PodFailure,
+} from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
 /** Matches the CNI and kube-proxy, without which no other pod on the node works. */
-const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
+const networkWorkloadPattern = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
 
 export const isNetworkWorkload = (workload: string): boolean =>
-  network.test(workload) && !workload.includes('operator');
+  networkWorkloadPattern.test(workload) && !workload.includes('operator');
 
 /** Matches the namespaces in which storage, load balancers and device plugins usually run. */
-const platform =
+const systemNamespacePattern =
   /-system$|rook|ceph|longhorn|openebs|mayastor|piraeus|linstor|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
 
 /** Only the logs of system pods are read, because those of the user's own pods may hold secrets. */
 export const isSystemPod = (id: string): boolean => {
   const [namespace = ''] = id.split('/');
-  return (platform.test(namespace) || network.test(namespace)) && getControlPlaneComponent(id) === undefined;
+  return (
+    (systemNamespacePattern.test(namespace) || networkWorkloadPattern.test(namespace)) &&
+    getControlPlaneComponent(id) === undefined
+  );
 };
 
 /** A DaemonSet pod serves its node regardless of its namespace. */
-export const servesNode = ({ pod, isDaemon }: PodWarning): boolean =>
+export const isNodeLevelPod = ({ pod, isDaemon }: PodWarning): boolean =>
   pod !== undefined && (isDaemon === true || isSystemPod(pod.id));
 
 /** Turns "kube-system/coredns-97b497d9-c5twl" into "coredns". A ReplicaSet's hash has no vowels. */
 export const getWorkloadName = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
 
-export const podStartMs = 5 * 60_000;
+export const podStartTimeoutMs = 5 * 60_000;
 
-interface Failing {
+interface FailingPod {
   readonly pod: PodFailure;
   readonly hasCrashed: boolean;
   readonly since: number | null;
@@ -42,21 +52,21 @@ interface Failing {
 }
 
 /** An exit after a long run is not a crash loop, as operators exit whenever their API server restarts. */
-export const keepsExiting = ({ restarts, lastExit }: PodFailure): boolean =>
-  (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < longRunMs;
+export const isPodCrashLooping = ({ restarts, lastExit }: PodFailure): boolean =>
+  (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < minStableRunMs;
 
 function toFailingPods(
   { pod, at, reason, namespace, object }: PodWarning,
   all: readonly PodWarning[],
   now: number,
-): readonly Failing[] {
+): readonly FailingPod[] {
   // Image pull errors are reported separately, per namespace.
   if (!pod || /Image/.test(reason)) return [];
   const { lastExit, running, isReady } = pod;
   // This is the container of a job that has completed.
   if (lastExit?.code === 0 && pod.restarts === 0) return [];
-  const isLate = !isReady && at !== null && now - at >= podStartMs;
-  const isLoop = keepsExiting(pod);
+  const isLate = !isReady && at !== null && now - at >= podStartTimeoutMs;
+  const isLoop = isPodCrashLooping(pod);
   const hasCrashed = isBetweenCrashes(pod, now) || (lastExit !== undefined && !running && (isLoop || isLate));
   if (!hasCrashed && !isLate) return [];
   const isAbout = (one: PodWarning): boolean =>
@@ -67,17 +77,17 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findingsOfNode(diagnosed: DiagnosedNode, reported: readonly Failing[]): readonly DoctorFinding[] {
+function systemPodFindings(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): readonly DoctorFinding[] {
   const { node, getDetail } = diagnosed;
-  const containers = lastValue(getDetail('pods')) ?? [];
+  const containers = getLastValue(getDetail('pods')) ?? [];
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
-  const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
+  const exited = findExitedPods(getLastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))
-    .map((pod): Failing => ({ pod, hasCrashed: true, since: null }));
-  return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, same]) =>
-    same.slice(0, 1).map(
+    .map((pod): FailingPod => ({ pod, hasCrashed: true, since: null }));
+  return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, group]) =>
+    group.slice(0, 1).map(
       ({ pod, hasCrashed, since, event }): DoctorFinding => ({
-        ...aboutPod(pod, containers, hasCrashed),
+        ...buildPodFindingFields(pod, containers, hasCrashed),
         ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
         name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
         key: `pod:${workload}`,
@@ -86,7 +96,7 @@ function findingsOfNode(diagnosed: DiagnosedNode, reported: readonly Failing[]):
         gravity: 'warning',
         text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
         since,
-        ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
+        ...(hasCrashed && (isPodCrashLooping(pod) || countCrashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
       }),
     ),
   );
@@ -97,12 +107,12 @@ export function systemPodChecks(
   warnings: Loaded<readonly PodWarning[]>,
   diagnosedNodes: readonly DiagnosedNode[],
 ): readonly DoctorCheck[] {
-  const all = lastValue(warnings) ?? [];
-  const byNode = Map.groupBy(all.filter(servesNode), ({ pod }) => pod?.node);
+  const all = getLastValue(warnings) ?? [];
+  const byNode = Map.groupBy(all.filter(isNodeLevelPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node, now } = diagnosed;
     const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) => toFailingPods(one, all, now));
-    const findings = node.contact.state === 'answering' ? findingsOfNode(diagnosed, reported) : [];
+    const findings = node.contact.state === 'answering' ? systemPodFindings(diagnosed, reported) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });
 }

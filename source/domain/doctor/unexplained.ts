@@ -1,17 +1,17 @@
-import { isApiDown, noApiServer } from '../api-server.ts';
+import { isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import { unknownEtcd } from '../etcd-words.ts';
-import { hasServiceFailed, isDown, nodeAssessment } from '../health.ts';
+import { describeUnknownEtcd } from '../etcd-words.ts';
+import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../health.ts';
 import { getLoadError, type Loaded } from '../loaded.ts';
-import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
-import { counted } from '../words.ts';
+import { pluralize } from '../words.ts';
 import { listEtcdMemberProblems } from './etcd.ts';
 import type { DoctorFinding } from './finding.ts';
 
 /** The data from which the live view assesses the cluster's health. */
-interface LiveView {
+interface LiveClusterState {
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
   /** The list of Kubernetes Node objects. */
@@ -20,17 +20,17 @@ interface LiveView {
   readonly warnings: Loaded<unknown>;
 }
 
-export const tryAgain =
+export const tryAgainRemedy =
   'Try again. If the error persists, check whether this computer, the endpoint or the node is too busy.';
 
 const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
 
-export const isAwaited = (node: NodeRecord): boolean =>
-  !isSilent(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
+export const isAwaitingResponse = (node: NodeRecord): boolean =>
+  !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
-function ofNode(node: NodeRecord): readonly DoctorFinding[] {
-  const { health, reasons } = nodeAssessment(node);
-  if (health === 'healthy' || (health === 'unknown' && isAwaited(node))) return [];
+function unexplainedNodeFindings(node: NodeRecord): readonly DoctorFinding[] {
+  const { health, reasons } = assessNodeInDetail(node);
+  if (health === 'healthy' || (health === 'unknown' && isAwaitingResponse(node))) return [];
   const isUnknown = health === 'unknown';
   const name = isUnknown ? 'unknown' : 'unexplained';
   return [
@@ -40,28 +40,32 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
       node: node.address,
       gravity: 'warning',
       text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
-      next: isUnknown ? tryAgain : 'The cause is unknown. Check the events of the node.',
+      next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
       opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
     },
   ];
 }
 
 /** Even if no member reports a status, the service lists may show that too few members are left. */
-function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
+function noEtcdStatusFindings(
+  { nodes, etcd }: LiveClusterState,
+  controlPlanes: readonly NodeRecord[],
+): readonly DoctorFinding[] {
   // With `--nodes`, the other members are left out on purpose.
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
-  if (planes.every(isSilent) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null)) return [];
-  const down = planes.flatMap((node) => {
-    const service = isSilent(node) ? undefined : getEtcdService(node);
-    return service && isDown(service) ? [service] : [];
+  if (controlPlanes.every(isUnresponsive) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null))
+    return [];
+  const down = controlPlanes.flatMap((node) => {
+    const service = isUnresponsive(node) ? undefined : getEtcdService(node);
+    return service && isServiceDown(service) ? [service] : [];
   });
-  const voters = etcd.memberCount ?? (isPart ? null : planes.length);
+  const voters = etcd.memberCount ?? (isPart ? null : controlPlanes.length);
   const isLost = voters !== null && down.some(hasServiceFailed) && !computeQuorum(voters, voters - down.length).held;
   const common = {
     node: null,
     gravity: 'bad',
     opens: { tab: 'etcd' },
-    concerns: listAddresses(planes),
+    concerns: listAddresses(controlPlanes),
   } as const;
   return [
     isLost
@@ -69,59 +73,66 @@ function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): r
           ...common,
           name: 'etcd-quorum',
           key: 'etcd:quorum',
-          text: `etcd has no quorum: it is down on ${down.length} of ${counted(voters, 'control plane')}`,
+          text: `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`,
           next: 'Kubernetes is down until enough members are back. Fix what stops etcd, and do not bootstrap again.',
         }
       : {
           ...common,
           name: 'unknown',
           key: 'etcd:unknown',
-          text: etcd.error ? 'no etcd member reports its status' : unknownEtcd(etcd),
+          text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
           evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
           next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
           // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
-          ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgain }),
+          ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgainRemedy }),
         },
   ];
 }
 
-function ofEtcd(view: LiveView, planes: readonly NodeRecord[], findings: readonly DoctorFinding[]) {
-  const isNamed = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
-  if (view.etcd.members === null) return isNamed ? [] : unreadEtcd(view, planes);
-  const ill = new Set(findings.map(({ node }) => node));
-  const untold = listEtcdMemberProblems(view.etcd).filter(
-    ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !ill.has(address)),
+function unexplainedEtcdFindings(
+  view: LiveClusterState,
+  controlPlanes: readonly NodeRecord[],
+  findings: readonly DoctorFinding[],
+) {
+  const isReported = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
+  if (view.etcd.members === null) return isReported ? [] : noEtcdStatusFindings(view, controlPlanes);
+  const unhealthy = new Set(findings.map(({ node }) => node));
+  const unreported = listEtcdMemberProblems(view.etcd).filter(
+    ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !unhealthy.has(address)),
   );
-  if (isNamed || untold.length === 0) return [];
+  if (isReported || unreported.length === 0) return [];
   const finding: DoctorFinding = {
     name: 'unexplained',
     key: 'etcd:unexplained',
     node: null,
     gravity: 'warning',
-    text: untold.map(({ sentence }) => sentence).join('; '),
+    text: unreported.map(({ sentence }) => sentence).join('; '),
     next: 'The cause is unknown. Check the members and the etcd log.',
     opens: { tab: 'etcd' },
   };
   return [finding];
 }
 
-function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
+function apiDownFindings(
+  { nodes, etcd, machines, warnings }: LiveClusterState,
+  controlPlanes: readonly NodeRecord[],
+): readonly DoctorFinding[] {
   const common = {
     name: 'api-down',
     key: 'api-down',
     node: null,
     opens: { tab: 'containers' },
-    concerns: listAddresses(planes),
+    concerns: listAddresses(controlPlanes),
   } as const;
-  if (planes.length > 0 && isApiDown(nodes, etcd)) {
+  if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
     const next = 'Check the kube-apiserver log on each control plane.';
-    return [{ ...common, gravity: 'bad', text: noApiServer, next }];
+    return [{ ...common, gravity: 'bad', text: noApiServerMessage, next }];
   }
   const error = getLoadError(machines);
   // A timeout proves nothing, because many firewalls let only the Talos API through.
   if (error?.kind !== 'refused' && error?.kind !== 'unavailable') return [];
   // The live view lists the nodes rarely, so wait for the doctor's own request before trusting one failure.
-  if (planes.every(isSilent) || warnings.status === 'loading') return [];
+  if (controlPlanes.every(isUnresponsive) || warnings.status === 'loading') return [];
   return [
     {
       ...common,
@@ -134,9 +145,16 @@ function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly N
 }
 
 /** Reports the problems that the live view shows but no check found, so that the doctor never misses them. */
-export function unexplainedIn(view: LiveView, findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
-  const planes = view.nodes.filter((node) => roleOfNode(node) === 'controlplane');
-  const ill = new Set(findings.map(({ node }) => node));
-  const ofNodes = view.nodes.filter(({ address }) => !ill.has(address)).flatMap(ofNode);
-  return [...ofNodes, ...ofEtcd(view, planes, [...findings, ...ofNodes]), ...ofApi(view, planes)];
+export function findUnexplainedProblems(
+  view: LiveClusterState,
+  findings: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
+  const controlPlanes = view.nodes.filter((node) => getNodeRole(node) === 'controlplane');
+  const unhealthy = new Set(findings.map(({ node }) => node));
+  const ofNodes = view.nodes.filter(({ address }) => !unhealthy.has(address)).flatMap(unexplainedNodeFindings);
+  return [
+    ...ofNodes,
+    ...unexplainedEtcdFindings(view, controlPlanes, [...findings, ...ofNodes]),
+    ...apiDownFindings(view, controlPlanes),
+  ];
 }

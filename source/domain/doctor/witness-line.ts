@@ -1,6 +1,6 @@
-import { unescaped } from '../logs/format-fields.ts';
-import { criPrefix } from '../logs/format-system.ts';
-import { type LogLine, readLine } from '../logs/line.ts';
+import { decodeEscapes } from '../logs/format-fields.ts';
+import { parseCriPrefix } from '../logs/format-system.ts';
+import { type LogLine, parseLogLine } from '../logs/line.ts';
 
 /** Joins a message into one line and shortens container IDs to the length that Talos shows. */
 export const cleanMessage = (text: string): string =>
@@ -9,56 +9,56 @@ export const cleanMessage = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-const field = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
+const logFieldPattern = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
 const errorKeys = ['err', 'error', 'reason'];
 /** These fields describe where in the program a line was written, not what happened. */
-const aboutTheProgram =
+const ignoredFieldPattern =
   /^(?:caller|stack(?:trace)?|logger|v|component|subsys|reflector|interval|errCauses|errorVerbose|\w*UID|local-member-.*)$/;
 
 const maxLengths = { input: 8000, line: 400, field: 80 };
 const maxQuotedFields = 3;
 
-function fieldValue(value: string): string {
+function parseFieldValue(value: string): string {
   // Kubernetes names an object as {"name":"a","namespace":"b"}.
   const [, name] = /^\{"name":"([^"]+)"/.exec(value) ?? [];
-  return name ?? (value.startsWith('"') ? unescaped(value.slice(1, -1)) : value);
+  return name ?? (value.startsWith('"') ? decodeEscapes(value.slice(1, -1)) : value);
 }
 
 /** A Go error has its cause at the end, so the middle is cut instead. */
-const shortened = (text: string): string =>
+const truncateMiddle = (text: string): string =>
   text.length <= maxLengths.line
     ? text
     : `${text.slice(0, maxLengths.line / 2)} … ${text.slice(-maxLengths.line / 2)}`.toWellFormed();
 
-export const goPanic = /^(?:panic|fatal error): /;
+export const goPanicPattern = /^(?:panic|fatal error): /;
 
-export const bodyOfLine = (line: string): string => line.slice(criPrefix(line)?.end ?? 0);
+export const stripCriPrefix = (line: string): string => line.slice(parseCriPrefix(line)?.end ?? 0);
 
-/** Works like `readLine`, but also handles Go panics and JSON lines without a message. */
+/** Works like `parseLogLine`, but also handles Go panics and JSON lines without a message. */
 export function parseEvidenceLine(text: string, near: number): LogLine {
-  const line = readLine(text, near);
-  if (goPanic.test(bodyOfLine(text))) return { ...line, level: 5, message: bodyOfLine(text), rest: '' };
+  const line = parseLogLine(text, near);
+  if (goPanicPattern.test(stripCriPrefix(text))) return { ...line, level: 5, message: stripCriPrefix(text), rest: '' };
   if (!line.message.startsWith('{"')) return line;
-  const { message, rest } = readLine(`{"msg":"",${line.message.slice(1)}`, near);
+  const { message, rest } = parseLogLine(`{"msg":"",${line.message.slice(1)}`, near);
   return message === '' ? { ...line, message, rest } : line;
 }
 
 /** Returns the message, its error and a few short fields. */
 export function formatLogQuote({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
-  const fields = [...rest.slice(0, maxLengths.input).matchAll(field)].map(([, key = '', value = '']) => ({
+  const fields = [...rest.slice(0, maxLengths.input).matchAll(logFieldPattern)].map(([, key = '', value = '']) => ({
     key,
-    value: fieldValue(value),
+    value: parseFieldValue(value),
   }));
   const errors = fields.filter(({ key }) => errorKeys.includes(key)).map(({ value }) => value);
   const summary = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
   const others = fields
-    .filter(({ key }) => !errorKeys.includes(key) && !aboutTheProgram.test(key))
+    .filter(({ key }) => !errorKeys.includes(key) && !ignoredFieldPattern.test(key))
     .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !summary.includes(value))
     .slice(0, maxQuotedFields)
     .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
   const whole = others.length === 0 ? summary : `${summary} (${others.join(', ')})`;
-  return shortened(cleanMessage(whole));
+  return truncateMiddle(cleanMessage(whole));
 }
 
 /** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
-export const cleanLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));
+export const cleanLogLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));

@@ -1,9 +1,9 @@
 import { minuteMs } from '../duration.ts';
-import { isHarmlessIn } from './harmless.ts';
-import { bodyOfLine, formatLogQuote, goPanic, parseEvidenceLine } from './witness-line.ts';
+import { isHarmlessMessage } from './harmless.ts';
+import { formatLogQuote, goPanicPattern, parseEvidenceLine, stripCriPrefix } from './witness-line.ts';
 
 /** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
-export interface Hearing {
+export interface LogSearchOptions {
   readonly now: number;
   /** If the program has exited, the end of its log gives the reason, however old it is. */
   readonly hasExited?: boolean;
@@ -15,7 +15,7 @@ export interface Hearing {
   readonly about?: string;
 }
 
-interface Statement {
+interface LogEntry {
   readonly text: string;
   /** A line without a time inherits that of the previous line. This is null if no line has had one yet. */
   readonly at: number | null;
@@ -24,29 +24,29 @@ interface Statement {
 }
 
 /** Matches the stack trace below a Go panic, and any other indented continuation line. */
-const stack =
+const stackTracePattern =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
-const usage = /^\s*usage\b/i;
+const usagePattern = /^\s*usage\b/i;
 /** This applies only to lines without a level and to warnings, since etcd logs most errors as warnings. */
 const errorKeywordPattern =
   /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused|rejected|unhealthy|timeout|fault|illegal|unknown|missing|no such|not (?:found|permitted))\b/i;
 /** Matches a logged Talos API request, which most likely came from this program. */
-const request = /\[\/[\w.]+\/\w+\] /;
+const apiRequestPattern = /\[\/[\w.]+\/\w+\] /;
 /** These messages are a result of stopping, not the reason for it. */
-const farewell =
+const shutdownMessagePattern =
   /context canceled|use of closed network connection|^(?:\W*\w+\W+)?(?:shutting down|shutdown|stopping|stopped|exiting|closing|closed|terminated)\b[^:]*$|SIGTERM|received signal/i;
 
 /** The kubelet logs this for every crashing pod, but only an API server crash explains other problems. */
-const backsOff = /for "(?!kube-apiserver")[^"]+" with CrashLoopBackOff/;
+const crashBackOffPattern = /for "(?!kube-apiserver")[^"]+" with CrashLoopBackOff/;
 /** These errors repeat most often, but are only consequences of another error. */
-const echo =
+const followUpErrorPattern =
   /node "[^"]*" not found|Unable to write event|Failed to watch|Failed to get status for pod|CrashLoopBackOff|Authorization error|webhook authorizer request|status check may not have completed yet/;
 
-const weights = ['plain', 'info', 'info', 'warning', 'error', 'fatal'] as const;
+const severityByLevel = ['plain', 'info', 'info', 'warning', 'error', 'fatal'] as const;
 
 /** klog writes a multi-line value between `=<` and ` >`. */
-export function joinValues(lines: readonly string[]): readonly string[] {
-  const bodies = lines.map(bodyOfLine);
+export function joinMultilineValues(lines: readonly string[]): readonly string[] {
+  const bodies = lines.map(stripCriPrefix);
   return lines.map((line, index) => {
     if (!line.endsWith('=<')) return line;
     const end = bodies.findIndex((body, at) => at > index && body.startsWith(' >'));
@@ -56,91 +56,92 @@ export function joinValues(lines: readonly string[]): readonly string[] {
 }
 
 /** Parses a log, leaving out stack traces and API requests. */
-function parseLogEntries(lines: readonly string[], now: number): readonly Statement[] {
+function parseLogEntries(lines: readonly string[], now: number): readonly LogEntry[] {
   let at: number | null = null;
-  return joinValues(lines).flatMap((line): readonly Statement[] => {
-    const body = bodyOfLine(line);
+  return joinMultilineValues(lines).flatMap((line): readonly LogEntry[] => {
+    const body = stripCriPrefix(line);
     const read = parseEvidenceLine(line, now);
     at = read.time ?? at;
-    if (usage.test(body)) return [{ text: '', at, weight: 'usage' }];
-    const text = stack.test(body) || request.test(body) ? '' : formatLogQuote(read);
-    const weight = read.level === 0 && errorKeywordPattern.test(text) ? 'error' : weights[read.level];
+    if (usagePattern.test(body)) return [{ text: '', at, weight: 'usage' }];
+    const text = stackTracePattern.test(body) || apiRequestPattern.test(body) ? '' : formatLogQuote(read);
+    const weight = read.level === 0 && errorKeywordPattern.test(text) ? 'error' : severityByLevel[read.level];
     return text === '' ? [] : [{ text, at, weight }];
   });
 }
 
 /** Drops usage text, but marks the line before it as fatal, because that line names the wrong flag. */
-function withoutUsage(statements: readonly Statement[]): readonly Statement[] {
+function withoutUsageText(entries: readonly LogEntry[]): readonly LogEntry[] {
   let isUsage = false;
-  return statements.flatMap((one, index): readonly Statement[] => {
+  return entries.flatMap((one, index): readonly LogEntry[] => {
     isUsage = one.weight === 'usage' || (isUsage && one.weight === 'plain');
-    const isReason = statements[index + 1]?.weight === 'usage' && one.weight !== 'info' && one.text !== '';
+    const isReason = entries[index + 1]?.weight === 'usage' && one.weight !== 'info' && one.text !== '';
     if (isReason) return [{ ...one, weight: 'fatal' }];
     return isUsage ? [] : [one];
   });
 }
 
 /** A logger that panics has just logged the same message, with its fields. */
-const isNew = ({ text }: Statement, index: number, all: readonly Statement[]): boolean =>
-  !goPanic.test(text) || !all[index - 1]?.text.startsWith(text.replace(goPanic, ''));
+const isNotRepeatedPanic = ({ text }: LogEntry, index: number, all: readonly LogEntry[]): boolean =>
+  !goPanicPattern.test(text) || !all[index - 1]?.text.startsWith(text.replace(goPanicPattern, ''));
 
 /** The doctor runs again whenever the live view changes, so each reading of a log is parsed only once. */
-const parsed = new WeakMap<readonly string[], readonly Statement[]>();
+const entryCache = new WeakMap<readonly string[], readonly LogEntry[]>();
 
-function statementsIn(lines: readonly string[], now: number): readonly Statement[] {
-  const statements =
-    parsed.get(lines) ??
-    withoutUsage(parseLogEntries(lines, now))
-      .filter(isNew)
+function getRelevantEntries(lines: readonly string[], now: number): readonly LogEntry[] {
+  const entries =
+    entryCache.get(lines) ??
+    withoutUsageText(parseLogEntries(lines, now))
+      .filter(isNotRepeatedPanic)
       .filter(
         ({ text, weight }) =>
-          weight === 'fatal' || !(isHarmlessIn('service', text) || backsOff.test(text) || farewell.test(text)),
+          weight === 'fatal' ||
+          !(isHarmlessMessage('service', text) || crashBackOffPattern.test(text) || shutdownMessagePattern.test(text)),
       );
-  parsed.set(lines, statements);
-  return statements;
+  entryCache.set(lines, entries);
+  return entries;
 }
 
 /** Older errors of a running program count as resolved, unless the problem is just as old. */
-const recentMs = 10 * minuteMs;
+const maxErrorAgeMs = 10 * minuteMs;
 /** Errors that stopped more than this long before the last one count as unrelated. */
-const togetherMs = 2 * minuteMs;
-const lastLines = 5;
+const relatedErrorWindowMs = 2 * minuteMs;
+const maxLinesAfterExitReason = 5;
 
-const isError = ({ weight }: Statement): boolean => weight === 'fatal' || weight === 'error';
-const getMessageTemplate = ({ text }: Statement): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
+const isError = ({ weight }: LogEntry): boolean => weight === 'fatal' || weight === 'error';
+const getMessageTemplate = ({ text }: LogEntry): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
 
 /** Returns the last entry of each message template, sorted by frequency and then by recency. */
-function byFrequency(statements: readonly Statement[]): readonly Statement[] {
-  const newest = statements.at(-1)?.at ?? 0;
-  return [...Map.groupBy(statements.toReversed(), getMessageTemplate).values()]
+function rankByFrequency(entries: readonly LogEntry[]): readonly LogEntry[] {
+  const newest = entries.at(-1)?.at ?? 0;
+  return [...Map.groupBy(entries.toReversed(), getMessageTemplate).values()]
     .toSorted((a, b) => b.length - a.length)
-    .flatMap(([last]) => (last && newest - (last.at ?? newest) <= togetherMs ? [last] : []));
+    .flatMap(([last]) => (last && newest - (last.at ?? newest) <= relatedErrorWindowMs ? [last] : []));
 }
 
-function exitLine(statements: readonly Statement[]): Statement | undefined {
-  const end = statements.slice(-lastLines);
+function findExitReason(entries: readonly LogEntry[]): LogEntry | undefined {
+  const end = entries.slice(-maxLinesAfterExitReason);
   const last = end.at(-1);
   return (
     end.findLast(({ weight }) => weight === 'fatal') ??
     end.findLast(isError) ??
-    statements.findLast(({ weight }) => weight === 'fatal') ??
+    entries.findLast(({ weight }) => weight === 'fatal') ??
     (last?.weight === 'plain' && /\bnot?\b/i.test(last.text) ? last : undefined)
   );
 }
 
 /** Returns up to two cleaned lines that best explain what is wrong, or none if the log has no error. */
-export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): readonly string[] {
-  const { now, hasExited = false, wasKilled = false, since = null, about } = hearing;
-  const from = hasExited ? 0 : Math.min(now - recentMs, (since ?? now) - togetherMs);
-  const wanted = about === undefined ? lines : lines.filter((line) => line.includes(about));
-  const recent = statementsIn(wanted, now).filter(({ at }) => (at ?? now) >= from);
-  const own = recent.filter(({ text }) => !echo.test(text));
+export function findKeyErrorLines(lines: readonly string[], options: LogSearchOptions): readonly string[] {
+  const { now, hasExited = false, wasKilled = false, since = null, about } = options;
+  const from = hasExited ? 0 : Math.min(now - maxErrorAgeMs, (since ?? now) - relatedErrorWindowMs);
+  const matching = about === undefined ? lines : lines.filter((line) => line.includes(about));
+  const recent = getRelevantEntries(matching, now).filter(({ at }) => (at ?? now) >= from);
+  const primary = recent.filter(({ text }) => !followUpErrorPattern.test(text));
   const hasExitReason = hasExited && !wasKilled;
-  const final = hasExitReason ? exitLine(recent) : recent.findLast(({ weight }) => weight === 'fatal');
-  const errors = [final ?? [], byFrequency(own.filter(isError))].flat();
+  const final = hasExitReason ? findExitReason(recent) : recent.findLast(({ weight }) => weight === 'fatal');
+  const errors = [final ?? [], rankByFrequency(primary.filter(isError))].flat();
   const others = [
-    ...byFrequency(recent.filter(isError)),
-    ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && errorKeywordPattern.test(text))),
+    ...rankByFrequency(recent.filter(isError)),
+    ...rankByFrequency(primary.filter(({ weight, text }) => weight === 'warning' && errorKeywordPattern.test(text))),
   ];
   const best = errors.length > 0 ? errors : others.slice(0, 1);
   return [...Map.groupBy(best, getMessageTemplate).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);

@@ -1,16 +1,16 @@
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import type { DoctorCheck, DoctorFinding, EvidenceLog } from './finding.ts';
 import type { DiagnosedNode } from './patient.ts';
 import { findKeyErrorLines } from './witness-words.ts';
 
 type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>;
 
-const parts = { service: 'serviceLog', container: 'containerLog' } as const;
+const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
 
 /** Returns the logs that may explain a finding, the most promising first. */
 function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }: NodeContext): readonly EvidenceLog[] {
   if (evidenceLogs) return evidenceLogs;
-  const services = lastValue(node.facts.services) ?? [];
+  const services = getLastValue(node.facts.services) ?? [];
   // A service that never ran has no log, but machined logs why. A failed one has the reason in its event.
   const starter = services
     .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
@@ -25,14 +25,16 @@ function readErrorLines(
   { since }: DoctorFinding,
   { node, now, getDetail }: NodeContext,
 ): readonly string[] {
-  const lines = lastValue(getDetail(parts[witness.kind], witness.name));
-  const ahead = node.clockDifferenceMs;
-  return lines ? findKeyErrorLines(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
+  const lines = getLastValue(getDetail(logPartByKind[witness.kind], witness.name));
+  const clockOffsetMs = node.clockDifferenceMs;
+  return lines
+    ? findKeyErrorLines(lines, { ...witness, now: now + clockOffsetMs, since: since && since + clockOffsetMs })
+    : [];
 }
 
 const getLogLabel = ({ kind, name }: EvidenceLog): string => (kind === 'service' ? `${name} log` : 'log');
 
-function quoted(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
+function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
   const { evidence = [] } = finding;
   const logs = listEvidenceLogs(finding, diagnosed);
   for (const witness of logs) {
@@ -43,7 +45,9 @@ function quoted(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
       .map((text) => ({ label: getLogLabel(witness), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
   }
-  const read = logs.find(({ kind, name, about }) => !about && diagnosed.getDetail(parts[kind], name).status === 'ok');
+  const read = logs.find(
+    ({ kind, name, about }) => !about && diagnosed.getDetail(logPartByKind[kind], name).status === 'ok',
+  );
   return read ? { ...finding, cleanLog: getLogLabel(read) } : finding;
 }
 
@@ -57,7 +61,7 @@ export function withLogEvidence(
     if (check.findings.length === 0) return check;
     const findings = check.findings.map((finding) => {
       const diagnosed = byAddress.get(finding.node);
-      return diagnosed ? quoted(finding, diagnosed) : finding;
+      return diagnosed ? withLogQuotes(finding, diagnosed) : finding;
     });
     return { ...check, findings };
   });
@@ -65,7 +69,7 @@ export function withLogEvidence(
 
 /** A log that is read from all of these nodes in one call. */
 export interface LogToRead {
-  readonly part: (typeof parts)[EvidenceLog['kind']];
+  readonly part: (typeof logPartByKind)[EvidenceLog['kind']];
   readonly name: string;
   readonly addresses: readonly string[];
 }
@@ -81,14 +85,14 @@ const maxLogsPerRound = 12;
  * Returns each finding's first evidence log or, in later rounds, its next one if the earlier ones had no errors.
  * `findings` must be sorted with the most important first.
  */
-export function logsToRead(
+export function planLogReads(
   findings: readonly DoctorFinding[],
   diagnosedNodes: readonly NodeContext[],
   round: number,
 ): readonly LogToRead[] {
   const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
   const requests = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
-    .flatMap((same) => same.slice(0, maxNodesPerProblem))
+    .flatMap((group) => group.slice(0, maxNodesPerProblem))
     .flatMap((finding) => {
       const diagnosed = byAddress.get(finding.node);
       if (diagnosed?.node.contact.state !== 'answering') return [];
@@ -98,9 +102,9 @@ export function logsToRead(
       return next && !isExplained ? [{ ...next, address: diagnosed.node.address }] : [];
     });
   return [...Map.groupBy(requests, ({ kind, name }) => `${kind} ${name}`).values()]
-    .flatMap((same) => {
-      const addresses = [...new Set(same.map(({ address }) => address))];
-      return same.slice(0, 1).map(({ kind, name }) => ({ part: parts[kind], name, addresses }));
+    .flatMap((group) => {
+      const addresses = [...new Set(group.map(({ address }) => address))];
+      return group.slice(0, 1).map(({ kind, name }) => ({ part: logPartByKind[kind], name, addresses }));
     })
     .slice(0, maxLogsPerRound);
 }

@@ -2,36 +2,36 @@
 export type PatchNodes = 'all' | 'controlplane' | 'worker' | readonly string[];
 
 /** config.json stores this. The keys are in the order in which the patches are applied. */
-export type PatchAnswers = Readonly<Record<string, PatchNodes>>;
+export type NodesByPatch = Readonly<Record<string, PatchNodes>>;
 
-export type AssignedBy =
+export type AssignmentSource =
   | { readonly kind: 'config' | 'answer' | 'layout' | 'hostname' | 'address' | 'type' | 'name' }
   /** A recipe is a talosctl command in a script, Makefile or README. */
   | { readonly kind: 'recipe'; readonly file: string; readonly line: number }
   | { readonly kind: 'nodes' | 'similar name' | 'nothing' };
 
-export interface Assignment {
+export interface PatchAssignment {
   readonly file: string;
   readonly nodes: PatchNodes;
-  readonly by: AssignedBy;
+  readonly by: AssignmentSource;
 }
 
 /** The patches of a folder that does not follow the standard layout, in the order in which they are applied. */
-export interface Assignments {
-  readonly patches: readonly Assignment[];
+export interface PatchAssignments {
+  readonly patches: readonly PatchAssignment[];
   /** This is true once config.json lists all the patches. Until then, nothing is applied. */
   readonly isConfirmed: boolean;
 }
 
-export const isGuessed = ({ by }: Assignment): boolean =>
+export const isGuessedAssignment = ({ by }: PatchAssignment): boolean =>
   by.kind === 'nodes' || by.kind === 'similar name' || by.kind === 'nothing';
 
-export const toNodesByPatch = (patches: readonly Assignment[]): PatchAnswers =>
+export const toNodesByPatch = (patches: readonly PatchAssignment[]): NodesByPatch =>
   Object.fromEntries(patches.map(({ file, nodes }) => [file, nodes]));
 
-const groups = { all: 'all nodes', controlplane: 'control planes', worker: 'workers' } as const;
+const nodeGroupLabels = { all: 'all nodes', controlplane: 'control planes', worker: 'workers' } as const;
 
-const sources: Readonly<Record<Exclude<AssignedBy['kind'], 'recipe'>, string>> = {
+const sourceLabels: Readonly<Record<Exclude<AssignmentSource['kind'], 'recipe'>, string>> = {
   config: 'config.json',
   answer: 'your answer',
   layout: 'its path',
@@ -45,16 +45,16 @@ const sources: Readonly<Record<Exclude<AssignedBy['kind'], 'recipe'>, string>> =
 };
 
 /** Returns one line per patch, with its file, its nodes and the source of the assignment. */
-export function assignmentLines(patches: readonly Assignment[]): readonly string[] {
+export function assignmentLines(patches: readonly PatchAssignment[]): readonly string[] {
   return patches.map(({ file, nodes, by }) => {
-    const who = typeof nodes === 'string' ? groups[nodes] : nodes.join(', ') || 'no node';
-    const source = by.kind === 'recipe' ? `${by.file}:${by.line}` : sources[by.kind];
-    return `${file}: ${who} (${source})`;
+    const nodesText = typeof nodes === 'string' ? nodeGroupLabels[nodes] : nodes.join(', ') || 'no node';
+    const source = by.kind === 'recipe' ? `${by.file}:${by.line}` : sourceLabels[by.kind];
+    return `${file}: ${nodesText} (${source})`;
   });
 }
 
 /** Returns the lines to add to config.json to confirm the assignments. */
-export const configSnippetLines = (folder: string, patches: readonly Assignment[]): readonly string[] => [
+export const configSnippetLines = (folder: string, patches: readonly PatchAssignment[]): readonly string[] => [
   `"configPatches": { ${JSON.stringify(folder)}: {`,
   ...patches.map(
     ({ file, nodes }, at) => `  ${JSON.stringify(file)}: ${JSON.stringify(nodes)}${at < patches.length - 1 ? ',' : ''}`,
@@ -62,16 +62,16 @@ export const configSnippetLines = (folder: string, patches: readonly Assignment[
   '} }',
 ];
 
-export const howToReassign = 'a file and its nodes (all, controlplane, worker, none or host names)';
+export const reassignHint = 'a file and its nodes (all, controlplane, worker, none or host names)';
 
 /** Updates the assignments from a user's answer such as "gpu.yaml ryzen intel". */
-export function reassigned(
-  patches: readonly Assignment[],
+export function reassignPatch(
+  patches: readonly PatchAssignment[],
   typed: string,
-  known: readonly string[],
-): readonly Assignment[] | { readonly problem: string } {
+  nodeNames: readonly string[],
+): readonly PatchAssignment[] | { readonly problem: string } {
   const text = typed.trim();
-  const namesOf = ({ file }: Assignment) => [file, file.replace(/^.*[\\/]/, '')];
+  const namesOf = ({ file }: PatchAssignment) => [file, file.replace(/^.*[\\/]/, '')];
   const [exact, short] = [0, 1].map((at) => patches.filter((one) => text.startsWith(`${namesOf(one)[at]} `)));
   const [patch, other] = exact?.length ? exact : (short ?? []);
   if (!patch || other) return { problem: `type yes, or e.g.: ${patches[0]?.file} worker` };
@@ -82,8 +82,8 @@ export function reassigned(
       .toLowerCase()
       .match(/[^\s,]+/g) ?? [];
   const group = (['all', 'controlplane', 'worker', 'none'] as const).find((one) => one === words.join());
-  if (!group && !words.every((word) => known.includes(word)))
-    return { problem: `unknown node: the cluster has ${known.join(', ')}` };
+  if (!group && !words.every((word) => nodeNames.includes(word)))
+    return { problem: `unknown node: the cluster has ${nodeNames.join(', ')}` };
   const nodes = group === 'none' ? [] : (group ?? words);
   return patches.map((one) => (one === patch ? { file: one.file, nodes, by: { kind: 'answer' } } : one));
 }

@@ -6,9 +6,9 @@ export interface ConfigurationDocument {
   readonly value: Readonly<Record<string, unknown>>;
 }
 
-export type KeyStep = string | ListEntry;
+export type KeyPathSegment = string | ListEntrySegment;
 
-interface ListEntry {
+interface ListEntrySegment {
   /** The label identifies the entry, e.g. "eth0". It falls back to the entry's number. */
   readonly label: string;
   /** The zero-based index in the folder's list, or null if only the node has the entry. */
@@ -16,11 +16,11 @@ interface ListEntry {
 }
 
 /** One value that differs between folder and node. Secrets are hidden, so it may be shown and stored. */
-export interface Difference {
+export interface ConfigDifference {
   readonly kind: string;
   readonly name: string | null;
   /** The path is empty if the whole document is missing on one side. */
-  readonly path: readonly KeyStep[];
+  readonly path: readonly KeyPathSegment[];
   /** This is undefined if the folder lacks the value. */
   readonly folder: unknown;
   /** This is undefined if the node lacks the value. */
@@ -30,7 +30,7 @@ export interface Difference {
 }
 
 /** Returns e.g. "machine.network.interfaces[eth0].mtu". Names that contain a dot are quoted. */
-export function pathText(path: readonly KeyStep[]): string {
+export function formatKeyPath(path: readonly KeyPathSegment[]): string {
   return path.reduce<string>((text, step) => {
     if (typeof step !== 'string') return `${text}[${step.label}]`;
     if (/[.[\]"]/.test(step)) return `${text}["${step}"]`;
@@ -39,23 +39,23 @@ export function pathText(path: readonly KeyStep[]): string {
 }
 
 /** Returns e.g. "machine.sysctls" for the main document, or "LinkConfig eth0: mtu" for another one. */
-export function placeText({ kind, name, path }: Pick<Difference, 'kind' | 'name' | 'path'>): string {
+export function formatConfigLocation({ kind, name, path }: Pick<ConfigDifference, 'kind' | 'name' | 'path'>): string {
   const document = kind === 'v1alpha1' ? '' : [kind, name].filter((part) => part !== null).join(' ');
-  return [document, pathText(path)].filter((part) => part !== '').join(': ') || 'the main document';
+  return [document, formatKeyPath(path)].filter((part) => part !== '').join(': ') || 'the main document';
 }
 
 /** A patch in the form that `talosctl patch machineconfig` takes. */
-type Patch = Readonly<Record<string, unknown>>;
+type ConfigPatch = Readonly<Record<string, unknown>>;
 
-interface NoPatch {
+interface NoPatchReason {
   readonly why: string;
 }
 
-const getDocumentHeader = ({ kind, name }: Difference): Patch =>
+const getDocumentHeader = ({ kind, name }: ConfigDifference): ConfigPatch =>
   kind === 'v1alpha1' ? {} : { apiVersion: 'v1alpha1', kind, ...(name === null ? {} : { name }) };
 
 /** Builds the patch that makes the node match the folder. Secrets and node-only list entries need an editor. */
-export function buildFixPatch(difference: Difference): Patch | NoPatch {
+export function buildFixPatch(difference: ConfigDifference): ConfigPatch | NoPatchReason {
   const { kind, path, folder, isSecret } = difference;
   if (kind === 'running') return { why: 'an upgrade changes this, not a patch' };
   if (isSecret) return { why: 'this is a secret: apply the configuration of the folder instead' };
@@ -68,12 +68,12 @@ export function buildFixPatch(difference: Difference): Patch | NoPatch {
     return { why: 'talosctl appends to lists: apply the configuration of the folder instead' };
   }
   if (path.length === 0) {
-    return folder === undefined ? { ...getDocumentHeader(difference), $patch: 'delete' } : (folder as Patch);
+    return folder === undefined ? { ...getDocumentHeader(difference), $patch: 'delete' } : (folder as ConfigPatch);
   }
   const names = steps.filter((step) => step !== null);
   const value = listAt === -1 ? folder : [folder];
   const innermost: unknown = folder === undefined ? { $patch: 'delete' } : value;
-  const body = names.reduceRight<unknown>((inner, name) => ({ [name]: inner }), innermost) as Patch;
+  const body = names.reduceRight<unknown>((inner, name) => ({ [name]: inner }), innermost) as ConfigPatch;
   return { ...getDocumentHeader(difference), ...body };
 }
 
@@ -81,7 +81,7 @@ export function buildFixPatch(difference: Difference): Patch | NoPatch {
  * A path that the folder deletes from a document, e.g. with `$patch: delete`. An empty path means the whole document. A
  * list entry is identified by one of its values.
  */
-export interface Deletion {
+export interface ConfigDeletion {
   readonly kind: string;
   readonly name: string | null;
   readonly path: readonly string[];

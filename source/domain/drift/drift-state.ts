@@ -1,10 +1,15 @@
 import type { Failure } from '../failure.ts';
-import { isFields } from '../fields.ts';
-import { counted } from '../words.ts';
-import type { Assignment, Assignments } from './assignment.ts';
-import { type ConfigurationDocument, type Deletion, type Difference, placeText } from './difference.ts';
-import type { LeftToNode } from './left-to-node.ts';
-import type { FolderEntry } from './match-nodes.ts';
+import { isPlainObject } from '../fields.ts';
+import { pluralize } from '../words.ts';
+import type { PatchAssignment, PatchAssignments } from './assignment.ts';
+import {
+  type ConfigDeletion,
+  type ConfigDifference,
+  type ConfigurationDocument,
+  formatConfigLocation,
+} from './difference.ts';
+import type { ValuesLeftToNode } from './left-to-node.ts';
+import type { FolderConfigEntry } from './match-nodes.ts';
 import type { NodeDrift, RunningVersions } from './node-drift.ts';
 
 /** An edit that updates one line in the folder to the running version. */
@@ -18,14 +23,14 @@ export interface VersionEdit {
 }
 
 /** These edits are shown to the user before they are written. */
-export interface VersionEdits {
+export interface PendingVersionEdits {
   readonly folder: string;
   readonly edits: readonly VersionEdit[];
   /** The text of each file when it was read. A file is only written if it has not changed since. */
   readonly texts: Readonly<Record<string, string>>;
 }
 
-export interface FolderPlace {
+export interface FolderLocation {
   /** The path is relative to the folder. */
   readonly file: string;
   /** Lines are numbered from 1. */
@@ -36,7 +41,7 @@ export interface FolderPlace {
  * Explains why a configuration was only partly read, and how to get the rest. Such a configuration may be compared, but
  * never applied.
  */
-export interface MissingPart {
+export interface PartialReadReason {
   /** An example is "topf is not installed here". */
   readonly reason: string;
   readonly next: string;
@@ -45,31 +50,31 @@ export interface MissingPart {
 }
 
 /** The folder's machine configuration for one node. It contains secrets, so it is compared but never shown. */
-export interface FolderConfiguration extends FolderEntry {
+export interface FolderConfiguration extends FolderConfigEntry {
   readonly documents: readonly ConfigurationDocument[];
   /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
-  readonly leftToNode?: LeftToNode;
+  readonly leftToNode?: ValuesLeftToNode;
   /** The readable patches in the order they apply, used instead of `documents`. Only their fields are compared. */
   readonly layers?: readonly (readonly ConfigurationDocument[])[];
   /** The names of the fields that something else may also set. If this is undefined, any field may be. */
   readonly alsoSet?: ReadonlySet<string>;
   /** This is set if the configuration was only partly read. */
-  readonly missing?: MissingPart;
+  readonly missing?: PartialReadReason;
   /** The versions that the node should run, if the documents do not specify them. */
   readonly wanted?: RunningVersions;
   /** The paths that the folder deletes from the node's configuration, e.g. with `$patch: delete`. */
-  readonly deletes?: readonly Deletion[];
+  readonly deletes?: readonly ConfigDeletion[];
   /** If set, values with no location in the folder are talosctl's defaults for a new cluster, not choices. */
   readonly hasDefaults?: true;
   /** The location where the configuration starts, if it is one of the entries in a file. */
-  readonly place?: FolderPlace;
+  readonly place?: FolderLocation;
   /** Returns the location that a difference comes from, or null if that is unknown. */
-  readonly locate?: (difference: Difference) => FolderPlace | null;
+  readonly locate?: (difference: ConfigDifference) => FolderLocation | null;
 }
 
 /** A detail line belongs to the heading above it. */
-export interface ConversionLine {
+export interface ConversionPreviewLine {
   readonly kind: 'warning' | 'heading' | 'detail';
   readonly text: string;
 }
@@ -90,7 +95,7 @@ export interface FolderNote extends FolderFileError {
 }
 
 /** Values that the folder lacks and that were taken from the running nodes, e.g. "cluster name homelab". */
-type GivenByNodes = readonly string[];
+type ValuesFromNodes = readonly string[];
 
 export type FolderReading =
   | { readonly kind: 'none' }
@@ -102,11 +107,11 @@ export type FolderReading =
       readonly path: string;
       readonly entries: readonly FolderConfiguration[];
       readonly mistakes: readonly FolderFileError[];
-      readonly given: GivenByNodes;
+      readonly given: ValuesFromNodes;
       /** Some of the `given` values apply to the whole cluster, so they can be written into the folder. */
       readonly lacksValues?: true;
       readonly notes?: readonly FolderNote[];
-      readonly assignments?: Assignments;
+      readonly assignments?: PatchAssignments;
       /** The command that would render complete configurations. It is set until the user allows it. */
       readonly asks?: readonly string[];
     };
@@ -119,7 +124,7 @@ export type FolderView =
       /** The files that match none of the nodes. */
       readonly unmatched: readonly string[];
       /** The start of each unmatched configuration that is one of the entries in a file. */
-      readonly unmatchedPlaces?: Readonly<Record<string, FolderPlace>>;
+      readonly unmatchedPlaces?: Readonly<Record<string, FolderLocation>>;
       /** The time of the last comparison of all nodes in epoch milliseconds, or null before the first one. */
       readonly comparedAt: number | null;
     });
@@ -144,12 +149,12 @@ export type NodeComparison =
       readonly oldForm?: readonly string[];
       /** If true, only the parts that can be read without the folder's own program were compared. */
       readonly isPart?: boolean;
-      readonly missing?: MissingPart;
+      readonly missing?: PartialReadReason;
       /** The location that each difference comes from, if it is known. */
-      readonly places?: readonly (FolderPlace | null)[];
+      readonly places?: readonly (FolderLocation | null)[];
     };
 
-interface OldForm {
+interface LegacyFileCounts {
   /** `files` counts those that can be converted automatically. The others must be converted by hand. */
   readonly files: number;
   readonly byHand: number;
@@ -159,18 +164,18 @@ export interface DriftState {
   readonly folder: FolderView;
   /** The keys are node addresses. This is empty while there is no folder. */
   readonly nodes: Readonly<Record<string, NodeComparison>>;
-  readonly edits?: VersionEdits | null;
+  readonly edits?: PendingVersionEdits | null;
   /** The proposed patch assignments, while the user is being asked to confirm them. */
-  readonly proposal?: { readonly folder: string; readonly patches: readonly Assignment[] };
+  readonly proposal?: { readonly folder: string; readonly patches: readonly PatchAssignment[] };
   /** The files that can be converted from the pre-1.14 format. They are searched for while the page is open. */
-  readonly oldForm?: OldForm | null;
+  readonly oldForm?: LegacyFileCounts | null;
   /** The preview of the conversion, while it awaits confirmation. */
-  readonly conversion?: readonly ConversionLine[];
+  readonly conversion?: readonly ConversionPreviewLine[];
   /** These report whether each node still derives the same state from its converted configuration after a reboot. */
-  readonly proofs?: readonly ConversionProof[];
+  readonly proofs?: readonly ConversionCheckResult[];
 }
 
-export interface ConversionProof {
+export interface ConversionCheckResult {
   readonly text: string;
   readonly isSame: boolean;
 }
@@ -200,15 +205,18 @@ export function getDriftStatus(comparison: NodeComparison | undefined): DriftSta
 }
 
 /** The location is looked up per node, because another node may get the same difference from another file. */
-export function placeIn(comparison: NodeComparison | undefined, difference: Difference): FolderPlace | null {
+export function findDifferenceLocation(
+  comparison: NodeComparison | undefined,
+  difference: ConfigDifference,
+): FolderLocation | null {
   if (comparison?.kind !== 'compared' || !comparison.places) return null;
-  const text = placeText(difference);
-  const at = comparison.drift.differences.findIndex((one) => placeText(one) === text);
+  const text = formatConfigLocation(difference);
+  const at = comparison.drift.differences.findIndex((one) => formatConfigLocation(one) === text);
   return comparison.places[at] ?? null;
 }
 
 /** Returns a short label such as "in sync", "3 differences" or "staged", or null while the node is being read. */
-export function comparisonText(comparison: NodeComparison | undefined): string | null {
+export function formatComparison(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
   if (comparison.kind === 'ambiguous') return `${comparison.files.length} files`;
   const status = getDriftStatus(comparison);
@@ -216,24 +224,24 @@ export function comparisonText(comparison: NodeComparison | undefined): string |
   if (status === 'in step') return 'in sync';
   if (status !== 'differs' || comparison.kind !== 'compared') return status;
   if (comparison.drift.differences.length === 0) return 'old form';
-  return counted(comparison.drift.differences.length, 'difference');
+  return pluralize(comparison.drift.differences.length, 'difference');
 }
 
 interface SharedDifference {
   /** The key is unique, and stays the same as long as the location and the values do. */
   readonly key: string;
-  readonly difference: Difference;
+  readonly difference: ConfigDifference;
   readonly addresses: readonly string[];
 }
 
 /** Keys are sorted because their order on a node depends on the order of its patches. */
-const inOrder = (_key: string, value: unknown): unknown =>
-  isFields(value)
+const sortKeysReplacer = (_key: string, value: unknown): unknown =>
+  isPlainObject(value)
     ? Object.fromEntries(Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1)))
     : value;
 
 /** Groups the differences of these nodes that have the same location and the same values on both sides. */
-export function sharedDifferences(
+export function groupDifferences(
   nodes: DriftState['nodes'],
   addresses: readonly string[],
 ): readonly SharedDifference[] {
@@ -245,7 +253,7 @@ export function sharedDifferences(
   const groups = Map.groupBy(all, ({ difference }) => {
     const { folder, node } = difference;
     // The values are wrapped in objects so that a missing value is not serialised as null.
-    return JSON.stringify([placeText(difference), { folder }, { node }], inOrder);
+    return JSON.stringify([formatConfigLocation(difference), { folder }, { node }], sortKeysReplacer);
   });
   return [...groups].flatMap(([key, [first, ...others]]) =>
     first === undefined

@@ -1,7 +1,7 @@
 import type { ConfigurationDocument } from './difference.ts';
 
 /** Returns the value at `path` in the first document of this kind, or undefined if there is none. */
-export function valueAt(
+export function getDocumentValue(
   documents: readonly ConfigurationDocument[],
   kind: string,
   ...path: readonly string[]
@@ -29,7 +29,7 @@ export interface ConfigurationFacts {
 }
 
 function listStaticAddresses(documents: readonly ConfigurationDocument[]): readonly string[] {
-  const interfaces = asArray(valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
+  const interfaces = asArray(getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
   const written = interfaces.flatMap((one) => asArray(getField(one, 'addresses')));
   const linked = documents
     .filter(
@@ -41,18 +41,18 @@ function listStaticAddresses(documents: readonly ConfigurationDocument[]): reado
 }
 
 export function getConfigurationFacts(documents: readonly ConfigurationDocument[]): ConfigurationFacts {
-  const type = valueAt(documents, 'v1alpha1', 'machine', 'type');
+  const type = getDocumentValue(documents, 'v1alpha1', 'machine', 'type');
   return {
     role: type === 'worker' ? 'worker' : type === 'controlplane' || type === 'init' ? 'controlplane' : null,
     hostname:
-      asNonEmptyString(valueAt(documents, 'HostnameConfig', 'hostname')) ??
-      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname')),
+      asNonEmptyString(getDocumentValue(documents, 'HostnameConfig', 'hostname')) ??
+      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'hostname')),
     addresses: listStaticAddresses(documents),
     installImage:
-      asNonEmptyString(valueAt(documents, 'UnattendedInstallConfig', 'installer', 'image')) ??
-      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'install', 'image')),
+      asNonEmptyString(getDocumentValue(documents, 'UnattendedInstallConfig', 'installer', 'image')) ??
+      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'install', 'image')),
     kubeletImage:
-      asNonEmptyString(valueAt(documents, 'KubeletConfig', 'image')) ??
-      asNonEmptyString(valueAt(documents, 'v1alpha1', 'machine', 'kubelet', 'image')),
+      asNonEmptyString(getDocumentValue(documents, 'KubeletConfig', 'image')) ??
+      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'kubelet', 'image')),
   };
 }

@@ -1,9 +1,9 @@
-import { type Fields, isFields } from '../fields.ts';
+import { isPlainObject, type PlainObject } from '../fields.ts';
 import type { ConfigurationDocument } from './difference.ts';
-import { valueAt } from './facts-of.ts';
+import { getDocumentValue } from './facts-of.ts';
 
 /** Flags the values that the folder does not set, so that each node keeps its own. */
-export interface LeftToNode {
+export interface ValuesLeftToNode {
   readonly installer: boolean;
   /** The disk that Talos is installed on. */
   readonly disk: boolean;
@@ -11,9 +11,9 @@ export interface LeftToNode {
   readonly secrets?: boolean;
 }
 
-type Path = readonly [kind: string, ...path: string[]];
+type DocumentPath = readonly [kind: string, ...path: string[]];
 
-const places: Readonly<Record<'installer' | 'disk', readonly Path[]>> = {
+const pathsBySetting: Readonly<Record<'installer' | 'disk', readonly DocumentPath[]>> = {
   installer: [
     ['v1alpha1', 'machine', 'install', 'image'],
     ['UnattendedInstallConfig', 'installer', 'image'],
@@ -25,29 +25,35 @@ const places: Readonly<Record<'installer' | 'disk', readonly Path[]>> = {
   ],
 };
 
-export const says = (documents: readonly ConfigurationDocument[], what: 'installer' | 'disk'): boolean =>
-  places[what].some(([kind, ...path]) => valueAt(documents, kind, ...path) !== undefined);
+export const hasInstallSetting = (
+  documents: readonly ConfigurationDocument[],
+  setting: 'installer' | 'disk',
+): boolean =>
+  pathsBySetting[setting].some(([kind, ...path]) => getDocumentValue(documents, kind, ...path) !== undefined);
 
 /** Returns a copy with the value set at this path, provided that its parent exists. */
-function put(fields: Fields, [key, ...rest]: readonly string[], value: unknown): Fields {
+function setAtPath(fields: PlainObject, [key, ...rest]: readonly string[], value: unknown): PlainObject {
   if (key === undefined) return fields;
   if (rest.length === 0) return { ...fields, [key]: value };
   const inner = fields[key];
-  return isFields(inner) ? { ...fields, [key]: put(inner, rest, value) } : fields;
+  return isPlainObject(inner) ? { ...fields, [key]: setAtPath(inner, rest, value) } : fields;
 }
 
 /** Fills the values that the folder leaves unset with the node's own. */
-export function filledIn(
+export function fillFromNode(
   folder: readonly ConfigurationDocument[],
   node: readonly ConfigurationDocument[],
-  left: LeftToNode,
+  left: ValuesLeftToNode,
 ): readonly ConfigurationDocument[] {
-  const open = (['installer', 'disk'] as const).flatMap((what) => (left[what] ? places[what] : []));
+  const open = (['installer', 'disk'] as const).flatMap((setting) => (left[setting] ? pathsBySetting[setting] : []));
   return folder.map((document) => {
     const { kind, name } = document;
     const value = open
       .filter(([of]) => of === kind)
-      .reduce<Fields>((fields, [, ...path]) => put(fields, path, valueAt(node, kind, ...path)), document.value);
+      .reduce<PlainObject>(
+        (fields, [, ...path]) => setAtPath(fields, path, getDocumentValue(node, kind, ...path)),
+        document.value,
+      );
     return { kind, name, value };
   });
 }

@@ -1,18 +1,18 @@
 import type { ConfigurationFacts } from './facts-of.ts';
 
-export interface FolderEntry extends ConfigurationFacts {
+export interface FolderConfigEntry extends ConfigurationFacts {
   /** A path relative to the folder, or the name of the program that printed the configuration. */
   readonly file: string;
 }
 
-export interface MatchedNode {
+export interface NodeToMatch {
   readonly address: string;
   readonly hostname: string | null;
   readonly role: 'controlplane' | 'worker' | null;
   readonly addresses: readonly string[];
 }
 
-export interface Matches<T extends FolderEntry> {
+export interface NodeMatchResult<T extends FolderConfigEntry> {
   /** The keys are node addresses. */
   readonly entries: Readonly<Record<string, T>>;
   /** The files for each node that several configurations match. */
@@ -22,38 +22,43 @@ export interface Matches<T extends FolderEntry> {
 }
 
 /** The domain is dropped because only some sources know it. */
-export const firstLabel = (name: string): string => name.toLowerCase().split('.', 1)[0] ?? '';
+export const getShortHostname = (name: string): string => name.toLowerCase().split('.', 1)[0] ?? '';
 
 /** Turns "nodes/attic-ryzen.yaml" into "attic-ryzen". */
 const getFileStem = (file: string): string =>
   (file.split(/[\\/]/).at(-1) ?? '').replace(/\.(ya?ml|json)$/i, '').toLowerCase();
 
-const isCalled = ({ hostname }: MatchedNode, name: string): boolean =>
-  hostname !== null && firstLabel(hostname) === firstLabel(name);
+const hasHostname = ({ hostname }: NodeToMatch, name: string): boolean =>
+  hostname !== null && getShortHostname(hostname) === getShortHostname(name);
 
 /** A configuration is for a node if it has the node's name or address, or if its file is named after it. */
-const isFor = (entry: FolderEntry, node: MatchedNode): boolean =>
-  entry.hostname === null ? isForItsPlace(entry, node) : isCalled(node, entry.hostname);
+const isEntryForNode = (entry: FolderConfigEntry, node: NodeToMatch): boolean =>
+  entry.hostname === null ? isAddressOrFileMatch(entry, node) : hasHostname(node, entry.hostname);
 
-function isForItsPlace({ addresses, file }: FolderEntry, node: MatchedNode): boolean {
-  const own = node.hostname === null ? null : firstLabel(node.hostname);
+function isAddressOrFileMatch({ addresses, file }: FolderConfigEntry, node: NodeToMatch): boolean {
+  const own = node.hostname === null ? null : getShortHostname(node.hostname);
   if (addresses.length > 0) return addresses.some((one) => one === node.address || node.addresses.includes(one));
   const stem = getFileStem(file);
   return own !== null && (stem === own || stem.endsWith(`-${own}`));
 }
 
-const namesMachine = (entry: FolderEntry, nodes: readonly MatchedNode[]): boolean =>
-  entry.hostname !== null || entry.addresses.length > 0 || nodes.some((node) => isFor(entry, node));
+const isMachineSpecific = (entry: FolderConfigEntry, nodes: readonly NodeToMatch[]): boolean =>
+  entry.hostname !== null || entry.addresses.length > 0 || nodes.some((node) => isEntryForNode(entry, node));
 
 /** Matches by name and address. A configuration that names no machine applies to all nodes of its role. */
-export function matchNodes<T extends FolderEntry>(entries: readonly T[], nodes: readonly MatchedNode[]): Matches<T> {
-  const [named, shared] = [true, false].map((wanted) => entries.filter((one) => namesMachine(one, nodes) === wanted));
+export function matchConfigsToNodes<T extends FolderConfigEntry>(
+  entries: readonly T[],
+  nodes: readonly NodeToMatch[],
+): NodeMatchResult<T> {
+  const [named, shared] = [true, false].map((isSpecific) =>
+    entries.filter((one) => isMachineSpecific(one, nodes) === isSpecific),
+  );
   // The host name itself may be the setting that has changed.
-  const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => isCalled(node, hostname)));
+  const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => hasHostname(node, hostname)));
   const matches = nodes.map((node) => {
     const candidates = [
-      named?.filter((one) => isFor(one, node)),
-      renamed?.filter((one) => isForItsPlace(one, node)),
+      named?.filter((one) => isEntryForNode(one, node)),
+      renamed?.filter((one) => isAddressOrFileMatch(one, node)),
       shared?.filter(({ role }) => role === node.role),
     ];
     return { node, own: candidates.find((some) => some?.length) ?? [] };

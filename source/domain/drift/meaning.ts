@@ -1,16 +1,16 @@
-import { isFields } from '../fields.ts';
+import { isPlainObject } from '../fields.ts';
 import { parseImage } from '../image-reference.ts';
 import { compareVersions } from '../versions.ts';
-import type { Difference } from './difference.ts';
+import type { ConfigDifference } from './difference.ts';
 
 /** A changed value takes effect immediately, after a reboot, or when Talos is installed or upgraded. */
-type Effect = 'at once' | 'reboot' | 'upgrade';
+type EffectTiming = 'at once' | 'reboot' | 'upgrade';
 
 /**
  * Maps each `machine` field that Talos can change without a reboot to the first minor version that does so. Talos has
  * such an allowlist up to 1.13, whereas 1.14 accepts every change.
  */
-const accepted: Readonly<Record<string, number>> = {
+const noRebootMinorByField: Readonly<Record<string, number>> = {
   ca: 7,
   acceptedCAs: 7,
   time: 0,
@@ -35,12 +35,12 @@ const accepted: Readonly<Record<string, number>> = {
   'features.nodeAddressSortAlgorithm': 9,
 };
 
-const lastWithList = 13;
+const lastMinorWithAllowlist = 13;
 
-const installation = /^(running|UnattendedInstallConfig|v1alpha1 machine\.install)\b/;
+const installFieldPattern = /^(running|UnattendedInstallConfig|v1alpha1 machine\.install)\b/;
 
 /** Talos accepts changes to these fields without a reboot, but they have no effect until the next one. */
-const waiting: readonly RegExp[] = [
+const rebootFieldPatterns: readonly RegExp[] = [
   // These are read when a service starts, and a change restarts no service.
   /^v1alpha1 (debug|cluster\.etcd|machine\.env)\b/,
   /^EnvironmentConfig\b/,
@@ -56,97 +56,100 @@ const waiting: readonly RegExp[] = [
 ];
 
 /** Up to Talos 1.13, containerd is not restarted, and it reads registry credentials only when it starts. */
-const waitingWithList = /^(v1alpha1 machine\.registries\.config\..*\bauth|RegistryAuthConfig)\b/;
+const registryAuthPattern = /^(v1alpha1 machine\.registries\.config\..*\bauth|RegistryAuthConfig)\b/;
 
-function isRefused(place: string, minor: number): boolean {
-  const [, top, field = '', inner] = /^v1alpha1 (\w+)(?:\.(\w+))?(?:\.(\w+))?/.exec(place) ?? [];
+function isRefusedWithoutReboot(fieldPath: string, minor: number): boolean {
+  const [, top, field = '', inner] = /^v1alpha1 (\w+)(?:\.(\w+))?(?:\.(\w+))?/.exec(fieldPath) ?? [];
   if (top === 'persist') return true;
   if (top !== 'machine') return false;
-  const since = accepted[field === 'features' ? `features.${inner}` : field];
+  const since = noRebootMinorByField[field === 'features' ? `features.${inner}` : field];
   return since === undefined || minor < since;
 }
 
 /** Returns 14 for "v1.14.0", or null if the version is unknown. */
-export function talosMinor(version: string | null): number | null {
+export function parseTalosMinor(version: string | null): number | null {
   const minor = /^v?1\.(\d+)/.exec(version ?? '')?.[1];
   return minor === undefined ? null : Number(minor);
 }
 
 /** If `minor` is null, the node is assumed to run a Talos version that refuses some changes. */
-function effectAt(place: string, minor: number | null): Effect {
-  if (installation.test(place)) return 'upgrade';
-  if (waiting.some((pattern) => pattern.test(place))) return 'reboot';
-  if ((minor ?? lastWithList) > lastWithList) return 'at once';
-  return waitingWithList.test(place) || isRefused(place, minor ?? lastWithList) ? 'reboot' : 'at once';
+function getFieldTiming(fieldPath: string, minor: number | null): EffectTiming {
+  if (installFieldPattern.test(fieldPath)) return 'upgrade';
+  if (rebootFieldPatterns.some((pattern) => pattern.test(fieldPath))) return 'reboot';
+  if ((minor ?? lastMinorWithAllowlist) > lastMinorWithAllowlist) return 'at once';
+  return registryAuthPattern.test(fieldPath) || isRefusedWithoutReboot(fieldPath, minor ?? lastMinorWithAllowlist)
+    ? 'reboot'
+    : 'at once';
 }
 
 /** Modules are never unloaded, so removing one needs a reboot. */
-const staysUntilReboot = (place: string): boolean => /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(place);
+const isKernelModuleField = (fieldPath: string): boolean =>
+  /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(fieldPath);
 
 /** If the values are unknown, only the path of the difference is considered. */
-type Located = Pick<Difference, 'kind' | 'path'> & Partial<Pick<Difference, 'folder' | 'node'>>;
+type PartialDifference = Pick<ConfigDifference, 'kind' | 'path'> & Partial<Pick<ConfigDifference, 'folder' | 'node'>>;
 
 /** Returns the paths of all fields in a value, e.g. "a.b" and "a.c", or one empty path if it has no fields. */
-function namesIn(value: unknown): readonly string[] {
-  const names = Object.entries(isFields(value) ? value : {}).flatMap(([key, one]) =>
-    namesIn(one).map((name) => (name === '' ? key : `${key}.${name}`)),
+function listLeafPaths(value: unknown): readonly string[] {
+  const names = Object.entries(isPlainObject(value) ? value : {}).flatMap(([key, one]) =>
+    listLeafPaths(one).map((name) => (name === '' ? key : `${key}.${name}`)),
   );
   return names.length === 0 ? [''] : names;
 }
 
-const isWholeThing = ({ kind, path }: Located): boolean =>
+const isWholeDocumentOrEntry = ({ kind, path }: PartialDifference): boolean =>
   path.length === 0 ? kind !== 'v1alpha1' : typeof path.at(-1) !== 'string';
 
 /**
  * Lists the fields that differ, e.g. "v1alpha1 machine.sysctls.vm.swappiness", without list entries. A section that
  * only one side has counts as several fields, but a whole document or entry counts as one.
  */
-export function listChangedFields(difference: Located): readonly string[] {
+export function listChangedFields(difference: PartialDifference): readonly string[] {
   const { kind, path, folder, node } = difference;
   const own = path.filter((step) => typeof step === 'string').join('.');
   const values = [folder, node].filter((value) => value !== undefined);
-  const below = isWholeThing(difference) || values.length === 0 ? [''] : values.flatMap(namesIn);
+  const below = isWholeDocumentOrEntry(difference) || values.length === 0 ? [''] : values.flatMap(listLeafPaths);
   const names = below.map((name) => [own, name].filter((part) => part !== '').join('.'));
   return [...new Set(names)].map((name) => `${kind} ${name}`.trimEnd());
 }
 
-const latestFirst: readonly Effect[] = ['reboot', 'at once', 'upgrade'];
+const timingsByPriority: readonly EffectTiming[] = ['reboot', 'at once', 'upgrade'];
 
 /** Returns when the folder's value would take effect on the node. If any part needs a reboot, that wins. */
-export function getEffectTiming(difference: Located, talosVersion: string | null): Effect {
-  const places = listChangedFields(difference);
+export function getEffectTiming(difference: PartialDifference, talosVersion: string | null): EffectTiming {
+  const fieldPaths = listChangedFields(difference);
   const isRemoved = difference.folder === undefined && difference.node !== undefined;
-  if (isRemoved && places.some(staysUntilReboot)) return 'reboot';
-  const timings = places.map((place) => effectAt(place, talosMinor(talosVersion)));
-  return latestFirst.find((effect) => timings.includes(effect)) ?? 'at once';
+  if (isRemoved && fieldPaths.some(isKernelModuleField)) return 'reboot';
+  const timings = fieldPaths.map((fieldPath) => getFieldTiming(fieldPath, parseTalosMinor(talosVersion)));
+  return timingsByPriority.find((effect) => timings.includes(effect)) ?? 'at once';
 }
 
-const version = /^v?\d+\.\d+\.\d+/;
+const versionPattern = /^v?\d+\.\d+\.\d+/;
 
 /** Returns the value if it is a version, or else its image tag. Any other text is returned unchanged. */
-export function versionIn(value: unknown): string {
+export function extractVersion(value: unknown): string {
   const text = typeof value === 'string' ? value : '';
-  return version.test(text) ? text : (parseImage(text)?.tag ?? text);
+  return versionPattern.test(text) ? text : (parseImage(text)?.tag ?? text);
 }
 
 /** Matches Talos and Kubernetes images. In other fields, what looks like a version may be an address. */
-const versioned = /^(?:running|(?:v1alpha1|Kube\w+|UnattendedInstallConfig) (?:\w+\.)*image$)/;
+const versionedFieldPattern = /^(?:running|(?:v1alpha1|Kube\w+|UnattendedInstallConfig) (?:\w+\.)*image$)/;
 
-const isVersion = ({ kind, path }: Difference): boolean =>
-  versioned.test(`${kind} ${path.map((step) => (typeof step === 'string' ? step : '[]')).join('.')}`);
+const isVersionDifference = ({ kind, path }: ConfigDifference): boolean =>
+  versionedFieldPattern.test(`${kind} ${path.map((step) => (typeof step === 'string' ? step : '[]')).join('.')}`);
 
 /** Returns null if the values are equal or are not versions. */
-export function findOlderSide(difference: Difference): 'folder' | 'node' | null {
-  if (!isVersion(difference)) return null;
+export function findOlderSide(difference: ConfigDifference): 'folder' | 'node' | null {
+  if (!isVersionDifference(difference)) return null;
   const { folder, node } = difference;
-  const [here, there] = [versionIn(folder), versionIn(node)];
-  if (!version.test(here) || !version.test(there)) return null;
-  const order = compareVersions(here, there);
+  const [inFolder, onNode] = [extractVersion(folder), extractVersion(node)];
+  if (!versionPattern.test(inFolder) || !versionPattern.test(onNode)) return null;
+  const order = compareVersions(inFolder, onNode);
   return order === 0 ? null : order < 0 ? 'folder' : 'node';
 }
 
 /** Describes what each part of the configuration is for, both in the main document and in the other kinds. */
-const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
+const fieldDescriptions: readonly (readonly [place: RegExp, subject: string])[] = [
   [/^(KubeletConfig|v1alpha1 machine\.kubelet) ?\.?image$/, 'the Kubernetes version of this node'],
   [/^(Kube\w+|v1alpha1 cluster\.\w+) ?\.?image$/, 'the Kubernetes version of the control plane'],
   [/^(UnattendedInstallConfig|v1alpha1 machine\.install)/, 'only used when Talos is installed'],
@@ -164,39 +167,42 @@ const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
   [/^v1alpha1 cluster\.(inline|extra)Manifests|^KubeInlineManifest/, 'a manifest that Talos applies when it starts'],
 ];
 
-const effects: Readonly<Record<Effect, string>> = {
+const timingLabels: Readonly<Record<EffectTiming, string>> = {
   'at once': 'takes effect immediately',
   reboot: 'needs a reboot to take effect',
   upgrade: 'takes effect with the next upgrade',
 };
 
-const behind = {
+const olderSideMessages = {
   folder: 'the folder still has the version from before the upgrade',
   node: 'the node has the older version',
 } as const;
 
 /** Explains a difference in short phrases. */
-export function explainDifference(difference: Difference, talosVersion: string | null): readonly string[] {
+export function explainDifference(difference: ConfigDifference, talosVersion: string | null): readonly string[] {
   const { kind, path, folder, node } = difference;
-  const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
-  const subject = subjects.find(([pattern]) => pattern.test(place))?.[1];
+  const fieldPath = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
+  const subject = fieldDescriptions.find(([pattern]) => pattern.test(fieldPath))?.[1];
   const older = findOlderSide(difference);
   const side = folder === undefined ? 'only the node has it' : node === undefined ? 'only the folder has it' : null;
   return [
     ...(subject === undefined ? [] : [subject]),
     ...(side === null ? [] : [side]),
-    ...(older === null ? [] : [behind[older]]),
-    effects[getEffectTiming(difference, talosVersion)],
+    ...(older === null ? [] : [olderSideMessages[older]]),
+    timingLabels[getEffectTiming(difference, talosVersion)],
   ];
 }
 
-const withoutV = (value: unknown): string => versionIn(value).replace(/^v/, '');
+const toBareVersion = (value: unknown): string => extractVersion(value).replace(/^v/, '');
 
 /** Schematics have no order, so only the user knows which side is outdated. */
-export const isOtherSchematic = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] === 'schematic';
+export const isSchematicDifference = ({ kind, path }: ConfigDifference): boolean =>
+  kind === 'running' && path[0] === 'schematic';
 
 /** Returns both versions (without "v") or schematics if an upgrade may have outdated the folder, else null. */
-export const leftBehind = (difference: Difference): { readonly from: string; readonly to: string } | null =>
-  findOlderSide(difference) === 'folder' || isOtherSchematic(difference)
-    ? { from: withoutV(difference.folder), to: withoutV(difference.node) }
+export const getFolderVersionUpdate = (
+  difference: ConfigDifference,
+): { readonly from: string; readonly to: string } | null =>
+  findOlderSide(difference) === 'folder' || isSchematicDifference(difference)
+    ? { from: toBareVersion(difference.folder), to: toBareVersion(difference.node) }
     : null;

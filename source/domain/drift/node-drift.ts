@@ -1,8 +1,8 @@
-import { parseImage, schematicIn } from '../image-reference.ts';
+import { findSchematicId, parseImage } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
-import type { ConfigurationDocument, Difference } from './difference.ts';
-import { getConfigurationFacts, valueAt } from './facts-of.ts';
-import { isOpenValue, isSameValue, type PublicKeyGetter } from './open-values.ts';
+import type { ConfigDifference, ConfigurationDocument } from './difference.ts';
+import { getConfigurationFacts, getDocumentValue } from './facts-of.ts';
+import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './open-values.ts';
 
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */
@@ -14,7 +14,7 @@ export interface NodeConfiguration {
 }
 
 /** All machines of a cluster share these values. The paths cover both the legacy and the new format. */
-const marks: readonly (readonly (readonly [kind: string, ...path: string[]])[])[] = [
+const clusterIdentityPaths: readonly (readonly (readonly [kind: string, ...path: string[]])[])[] = [
   [
     ['v1alpha1', 'cluster', 'id'],
     ['DiscoveryIdentityConfig', 'clusterID'],
@@ -31,15 +31,15 @@ function isSameCluster(
   node: readonly ConfigurationDocument[],
   publicKeyOf: PublicKeyGetter,
 ): boolean | null {
-  const answers = marks.flatMap((places) => {
+  const matches = clusterIdentityPaths.flatMap((paths) => {
     const [one, other] = [folder, node].map((documents) =>
-      places
-        .map(([kind, ...path]) => valueAt(documents, kind, ...path))
-        .find((value) => typeof value === 'string' && value !== '' && !isOpenValue(value)),
+      paths
+        .map(([kind, ...path]) => getDocumentValue(documents, kind, ...path))
+        .find((value) => typeof value === 'string' && value !== '' && !isValuePlaceholder(value)),
     );
-    return one === undefined || other === undefined ? [] : [isSameValue(one, other, publicKeyOf)];
+    return one === undefined || other === undefined ? [] : [isSameTalosValue(one, other, publicKeyOf)];
   });
-  return answers.length === 0 ? null : answers.includes(true);
+  return matches.length === 0 ? null : matches.includes(true);
 }
 
 /** Before Talos 1.10, a node has only the active configuration. */
@@ -67,12 +67,12 @@ export interface RunningVersions {
  * `staged` means that the disk has a newer configuration for the next boot. `trial` means that the active one will
  * revert on its own or at the next boot.
  */
-export type Pending = 'staged' | 'trial';
+export type PendingConfigKind = 'staged' | 'trial';
 
 /** The result of comparing a node with its configuration in the folder. */
 export interface NodeDrift {
-  readonly differences: readonly Difference[];
-  readonly pending: Pending | null;
+  readonly differences: readonly ConfigDifference[];
+  readonly pending: PendingConfigKind | null;
   /** This is false if the folder is for another cluster, whose hundreds of differences are then left out. */
   readonly isThisCluster: boolean;
 }
@@ -81,18 +81,21 @@ export interface NodeDrift {
 export const inferPendingKind = ({
   active,
   disk,
-}: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): Pending =>
+}: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): PendingConfigKind =>
   (active?.updatedAt ?? 0) > (disk?.updatedAt ?? 0) ? 'trial' : 'staged';
 
 /** The active configuration and the one on disk differ while a change is staged or on trial. */
-export function detectPendingConfig(configurations: NodeConfigurations, publicKeyOf: PublicKeyGetter): Pending | null {
+export function detectPendingConfig(
+  configurations: NodeConfigurations,
+  publicKeyOf: PublicKeyGetter,
+): PendingConfigKind | null {
   const { active, disk } = configurations;
   if (!active?.documents || !disk?.documents) return null;
   if (compareConfigurations(disk.documents, active.documents, publicKeyOf).length === 0) return null;
   return inferPendingKind(configurations);
 }
 
-const runningDifference = (name: string, folder: string, node: string): Difference => ({
+const createVersionDifference = (name: string, folder: string, node: string): ConfigDifference => ({
   kind: 'running',
   name: null,
   path: [name],
@@ -101,29 +104,31 @@ const runningDifference = (name: string, folder: string, node: string): Differen
   isSecret: false,
 });
 
-const withoutV = (version: string): string => version.replace(/^v/, '');
+const stripVersionPrefix = (version: string): string => version.replace(/^v/, '');
 
-export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersions {
+export function getDesiredVersions(folder: readonly ConfigurationDocument[]): RunningVersions {
   const { installImage, kubeletImage } = getConfigurationFacts(folder);
   const [installer, kubelet] = [installImage, kubeletImage].map((image) => (image === null ? null : parseImage(image)));
   // A custom image may have any tag.
   const tag = installer?.tag ?? '';
   return {
     talos: /^v?\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?$/.test(tag) ? tag : null,
-    schematic: installer ? schematicIn(installer) : null,
+    schematic: installer ? findSchematicId(installer) : null,
     kubernetes: kubelet?.tag ?? null,
   };
 }
 
 /** An upgrade changes the running version, but not the configuration. */
-function runningDifferences(wanted: RunningVersions, running: RunningVersions): readonly Difference[] {
+function diffRunningVersions(desired: RunningVersions, running: RunningVersions): readonly ConfigDifference[] {
   const versions = [
-    ['Talos', wanted.talos, running.talos],
-    ['schematic', wanted.schematic, running.schematic],
-    ['Kubernetes', wanted.kubernetes, running.kubernetes],
+    ['Talos', desired.talos, running.talos],
+    ['schematic', desired.schematic, running.schematic],
+    ['Kubernetes', desired.kubernetes, running.kubernetes],
   ] as const;
-  return versions.flatMap(([name, here, there]) =>
-    here === null || there === null || withoutV(here) === withoutV(there) ? [] : [runningDifference(name, here, there)],
+  return versions.flatMap(([name, inFolder, onNode]) =>
+    inFolder === null || onNode === null || stripVersionPrefix(inFolder) === stripVersionPrefix(onNode)
+      ? []
+      : [createVersionDifference(name, inFolder, onNode)],
   );
 }
 
@@ -131,20 +136,23 @@ function runningDifferences(wanted: RunningVersions, running: RunningVersions): 
  * Compares the folder with the configuration on the node's disk, because that is the one that persists. Returns null if
  * the node's configuration cannot be read.
  */
-export function nodeDrift(
+export function computeNodeDrift(
   folder: readonly ConfigurationDocument[],
   configurations: NodeConfigurations,
   running: RunningVersions,
   publicKeyOf: PublicKeyGetter,
-  wanted: RunningVersions = wantedBy(folder),
+  desired: RunningVersions = getDesiredVersions(folder),
 ): NodeDrift | null {
-  const kept = getPersistedDocuments(configurations);
-  if (!kept) return null;
+  const persisted = getPersistedDocuments(configurations);
+  if (!persisted) return null;
   const pending = detectPendingConfig(configurations, publicKeyOf);
-  if (isSameCluster(folder, kept, publicKeyOf) === false) return { differences: [], pending, isThisCluster: false };
-  const written = compareConfigurations(folder, kept, publicKeyOf);
+  if (isSameCluster(folder, persisted, publicKeyOf) === false)
+    return { differences: [], pending, isThisCluster: false };
+  const written = compareConfigurations(folder, persisted, publicKeyOf);
   // The kubelet image would appear in both lists, but should be reported only once.
-  const isNamed = written.some(({ path }) => path.at(-1) === 'image' && path.includes('kubelet'));
-  const runs = runningDifferences(wanted, running).filter(({ path }) => !(isNamed && path[0] === 'Kubernetes'));
+  const isKubeletReported = written.some(({ path }) => path.at(-1) === 'image' && path.includes('kubelet'));
+  const runs = diffRunningVersions(desired, running).filter(
+    ({ path }) => !(isKubeletReported && path[0] === 'Kubernetes'),
+  );
   return { differences: [...written, ...runs], pending, isThisCluster: true };
 }

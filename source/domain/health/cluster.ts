@@ -1,36 +1,45 @@
-import { noApiServer } from '../api-server.ts';
+import { noApiServerMessage } from '../api-server.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import { tooFewRead } from '../etcd.ts';
-import { type Assessment, type HealthReason, type HealthVerdict, healthReason, worst } from '../health.ts';
+import { describeTooFewRead } from '../etcd.ts';
+import {
+  createHealthReason,
+  getWorstHealth,
+  type HealthAssessment,
+  type HealthReason,
+  type HealthVerdict,
+} from '../health.ts';
 
 /** `text` is worded to follow the name "etcd", whereas `sentence` stands alone. */
-interface EtcdReason extends HealthReason {
+interface EtcdHealthReason extends HealthReason {
   readonly sentence: string;
 }
 
-const ofEtcd = (reason: HealthReason): EtcdReason => ({ ...reason, sentence: `etcd ${reason.text}` });
+const toEtcdReason = (reason: HealthReason): EtcdHealthReason => ({ ...reason, sentence: `etcd ${reason.text}` });
 
 /** A learner, an alarm or a lost member makes the cluster degraded. A lost quorum makes it unhealthy. */
-export function etcdAssessment(etcd: EtcdSummary): Assessment<EtcdReason> {
+export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHealthReason> {
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {
     return etcd.error
-      ? { health: 'unknown', reasons: [ofEtcd(healthReason('unread', 'cannot be read', etcd.error.message))] }
+      ? {
+          health: 'unknown',
+          reasons: [toEtcdReason(createHealthReason('unread', 'cannot be read', etcd.error.message))],
+        }
       : { health: 'healthy', reasons: [] };
   }
-  const few = tooFewRead(etcd);
+  const few = describeTooFewRead(etcd);
   const reasons = [
-    ...(etcd.quorum.held ? [] : [ofEtcd(healthReason('quorum', 'has no quorum'))]),
-    ...(few === null ? [] : [{ ...healthReason(`read ${etcd.readVoters}`, few), sentence: few }]),
-    ...listEtcdMemberProblems(etcd).map(({ reason }) => ofEtcd(reason)),
+    ...(etcd.quorum.held ? [] : [toEtcdReason(createHealthReason('quorum', 'has no quorum'))]),
+    ...(few === null ? [] : [{ ...createHealthReason(`read ${etcd.readVoters}`, few), sentence: few }]),
+    ...listEtcdMemberProblems(etcd).map(({ reason }) => toEtcdReason(reason)),
   ];
   if (!etcd.quorum.held) return { health: 'unhealthy', reasons };
   return { health: reasons.length > 0 ? 'degraded' : 'healthy', reasons };
 }
 
 export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
-  const { health, reasons } = etcdAssessment(etcd);
+  const { health, reasons } = assessEtcdInDetail(etcd);
   return { health, reasons: reasons.map(({ sentence }) => sentence) };
 }
 
@@ -43,14 +52,14 @@ export function assessCluster(
   const own = assessEtcd(etcd);
   const healths = nodes.map((node) => node.verdict.health);
   if (healths.every((health) => health === 'unknown')) {
-    return { health: 'unknown', reasons: nodes.flatMap(nodeReasons) };
+    return { health: 'unknown', reasons: nodes.flatMap(formatNodeReasons) };
   }
   return {
-    health: hasNoApi ? 'unhealthy' : worst([...healths, own.health]),
-    reasons: [...own.reasons, ...(hasNoApi ? [noApiServer] : []), ...nodes.flatMap(nodeReasons)],
+    health: hasNoApi ? 'unhealthy' : getWorstHealth([...healths, own.health]),
+    reasons: [...own.reasons, ...(hasNoApi ? [noApiServerMessage] : []), ...nodes.flatMap(formatNodeReasons)],
   };
 }
 
-function nodeReasons({ name, verdict }: { readonly name: string; readonly verdict: HealthVerdict }): string[] {
+function formatNodeReasons({ name, verdict }: { readonly name: string; readonly verdict: HealthVerdict }): string[] {
   return verdict.reasons.map((reason) => `${name}: ${reason}`);
 }

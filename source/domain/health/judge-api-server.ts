@@ -1,7 +1,7 @@
 import { minuteMs } from '../duration.ts';
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import type { ApiServerProblem, NodeRecord } from '../node.ts';
-import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
+import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
 
 /** The readings for a control plane's API server. A field is null if it could not be read. */
 export interface ApiServerReadings {
@@ -14,39 +14,39 @@ export interface ApiServerReadings {
 }
 
 /** Within this time a kubelet starts and reports its static pods, and an API server that cannot start exits. */
-const steadyMs = 2 * minuteMs;
+const kubeletSettleMs = 2 * minuteMs;
 /** A container that ran for longer, e.g. until a power cut, was not part of a crash loop. */
-const longRunMs = 10 * minuteMs;
+const maxCrashLoopRunMs = 10 * minuteMs;
 
-const isServer = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');
+const isApiServerPod = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');
 
 function isKubeletSteady({ facts }: NodeRecord, now: number): boolean {
-  const kubelet = lastValue(facts.services)?.find(({ id }) => id === 'kubelet');
-  return kubelet?.state === 'Running' && kubelet.changedAt !== null && now - kubelet.changedAt > steadyMs;
+  const kubelet = getLastValue(facts.services)?.find(({ id }) => id === 'kubelet');
+  return kubelet?.state === 'Running' && kubelet.changedAt !== null && now - kubelet.changedAt > kubeletSettleMs;
 }
 
 /** Returns true if the last run failed early and this one has not clearly lasted longer. `now` is machine time. */
 function isCrashing({ running, lastExit }: StaticPod, live: Container | undefined, now: number): boolean {
   const { code = 0, ranMs = 0 } = lastExit ?? {};
-  if (code === 0 || ranMs > longRunMs) return false;
+  if (code === 0 || ranMs > maxCrashLoopRunMs) return false;
   // Newer Talos versions end the ID with a prefix of the container's own ID.
   const hash = live?.id.split(':')[2] ?? '';
   if (!running?.container.includes(hash)) return true;
-  return now - running.since < Math.max(steadyMs, 2 * ranMs);
+  return now - running.since < Math.max(kubeletSettleMs, 2 * ranMs);
 }
 
 /**
  * Returns null if nothing suggests a problem. The pod's readiness is of no use, because Talos 1.13 gives it no probes,
  * so it is "ready" whenever a process exists.
  */
-export function apiServerProblem(
+export function detectApiServerProblem(
   node: NodeRecord,
   { containers, pods, failing }: ApiServerReadings,
   now: number,
 ): ApiServerProblem | null {
-  const own = containers?.filter((one) => one.isInPod && isServer(one)) ?? [];
-  const live = own.find(isRunning);
-  const pod = pods?.find(isServer);
+  const own = containers?.filter((one) => one.isInPod && isApiServerPod(one)) ?? [];
+  const live = own.find(isContainerRunning);
+  const pod = pods?.find(isApiServerPod);
   const isSteady = isKubeletSteady(node, now);
   const exitCode = pod?.lastExit?.code || null;
   if (containers && !live && (own.length > 0 || isSteady)) return { kind: 'stopped', exitCode };

@@ -1,16 +1,22 @@
-import { apiServerCheck } from '../doctor/api-server.ts';
+import { checkApiServer } from '../doctor/api-server.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
-import { examineKubernetes } from '../doctor/kubernetes.ts';
-import { clockFindings, contactCheck, examineStage } from '../doctor/machine.ts';
-import { liveView } from '../doctor/patient.ts';
-import { examineServices } from '../doctor/services.ts';
+import { checkKubernetesNode } from '../doctor/kubernetes.ts';
+import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
+import { withoutNodeDetails } from '../doctor/patient.ts';
+import { checkServices } from '../doctor/services.ts';
 import type { Failure } from '../failure.ts';
-import { isProblem } from '../finding-kinds.ts';
-import { isDown, serviceReason } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import { isSilent, type NodeRecord, nodeName } from '../node.ts';
-import { counted } from '../words.ts';
-import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
+import { isProblemFinding } from '../finding-kinds.ts';
+import { describeServiceProblem, isServiceDown } from '../health.ts';
+import { getLastValue } from '../loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { pluralize } from '../words.ts';
+import {
+  createHealthCheck,
+  createHealthFinding,
+  type HealthCheck,
+  type HealthFinding,
+  type InspectTarget,
+} from './types.ts';
 
 type NodeChecker = (node: NodeRecord) => readonly DoctorCheck[];
 
@@ -18,7 +24,7 @@ type NodeChecker = (node: NodeRecord) => readonly DoctorCheck[];
 function describePendingReads(nodes: readonly NodeRecord[]): string | null {
   const [first] = nodes;
   if (!first) return null;
-  return `reading ${nodes.length === 1 ? nodeName(first) : counted(nodes.length, 'node')}`;
+  return `reading ${nodes.length === 1 ? nodeName(first) : pluralize(nodes.length, 'node')}`;
 }
 
 function getFindingTarget({ opens, key }: DoctorFinding, address: string): InspectTarget {
@@ -31,13 +37,16 @@ function getFindingTarget({ opens, key }: DoctorFinding, address: string): Inspe
 function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const failed = findings.map((one) =>
-    healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
+    createHealthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
   );
   if (error === null) return failed;
   if (error.kind === 'permission') {
-    return [...failed, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
+    return [...failed, createHealthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
   }
-  return [...failed, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
+  return [
+    ...failed,
+    createHealthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address }),
+  ];
 }
 
 /** Runs one of the doctor's checks on all nodes. */
@@ -47,40 +56,41 @@ function checkNodes(
 ): HealthCheck {
   const results = nodes.map((node) => ({ node, checks: look(node) }));
   const findings = results.flatMap(({ node, checks }) => {
-    if (!isSilent(node) || titles.id === 'answers') return checks.flatMap((check) => toHealthFindings(node, check));
+    if (!isUnresponsive(node) || titles.id === 'answers')
+      return checks.flatMap((check) => toHealthFindings(node, check));
     const unknown = `${nodeName(node)}: unknown, because it is not responding`;
-    return [healthFinding('warning', unknown, { kind: 'node', address: node.address })];
+    return [createHealthFinding('warning', unknown, { kind: 'node', address: node.address })];
   });
-  const open = results.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
-  const none = nodes.length === 0 ? [healthFinding('warning', 'no node is known')] : [];
-  const reading = describePendingReads(open.map(({ node }) => node));
-  return concludeCheck({ ...titles, findings: [...findings, ...none], reading });
+  const pending = results.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
+  const none = nodes.length === 0 ? [createHealthFinding('warning', 'no node is known')] : [];
+  const reading = describePendingReads(pending.map(({ node }) => node));
+  return createHealthCheck({ ...titles, findings: [...findings, ...none], reading });
 }
 
 /** `failure` is set if something prevents every read. */
-export function answersCheck(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
+export function nodesRespondCheck(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
   const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
   if (failure) {
-    const findings = [healthFinding('failed', failure.message, null, failure.hint)];
-    return concludeCheck({ ...titles, findings, reading: null });
+    const findings = [createHealthFinding('failed', failure.message, null, failure.hint)];
+    return createHealthCheck({ ...titles, findings, reading: null });
   }
-  if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [contactCheck({ node })] });
-  const findings = [healthFinding('failed', 'no node is known; set one with --nodes')];
-  return concludeCheck({ ...titles, findings, reading: null });
+  if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [checkTalosApiContact({ node })] });
+  const findings = [createHealthFinding('failed', 'no node is known; set one with --nodes')];
+  return createHealthCheck({ ...titles, findings, reading: null });
 }
 
 /** Covers a node that only waits for services, which the doctor reports just once, under the services. */
-function notReady(node: NodeRecord): readonly DoctorFinding[] {
-  const status = lastValue(node.facts.machineStatus);
-  if (status === null || status.ready || isSilent(node)) return [];
-  const waits = status.unmetConditions.map(({ name, reason }) => `${name}: ${reason}`).join('; ');
+function notReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
+  const status = getLastValue(node.facts.machineStatus);
+  if (status === null || status.ready || isUnresponsive(node)) return [];
+  const unmet = status.unmetConditions.map(({ name, reason }) => `${name}: ${reason}`).join('; ');
   return [
     {
       name: 'stage',
       key: 'stage',
       node: node.address,
       gravity: 'warning',
-      text: `not ready (${waits})`,
+      text: `not ready (${unmet})`,
       next: '',
       opens: { tab: 'services' },
     },
@@ -88,34 +98,34 @@ function notReady(node: NodeRecord): readonly DoctorFinding[] {
 }
 
 /** Checks that every machine has booted, reports ready and has a correct clock. */
-export const stageCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
+export const machinesReadyCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'stage',
     title: 'machines are ready',
     passed: `${nodes.length} of ${nodes.length}`,
     look(node) {
-      const stage = examineStage(liveView(node, now));
-      const findings = [...stage.findings, ...clockFindings(node)];
-      const own = findings.length === 0 ? notReady(node) : findings;
+      const stage = checkMachineStage(withoutNodeDetails(node, now));
+      const findings = [...stage.findings, ...findClockSkew(node)];
+      const own = findings.length === 0 ? notReadyFindings(node) : findings;
       // This is only a fallback, because Talos usually reports an unready Kubernetes node itself.
-      const unready = examineKubernetes(liveView(node, now)).findings.filter(isProblem);
+      const unready = checkKubernetesNode(withoutNodeDetails(node, now)).findings.filter(isProblemFinding);
       return [{ ...stage, findings: own.length === 0 ? unready : own }];
     },
   });
 
-export const servicesCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
+export const servicesUpCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'services',
     title: 'services are up',
-    passed: `on ${counted(nodes.length, 'node')}`,
+    passed: `on ${pluralize(nodes.length, 'node')}`,
     look(node) {
-      const check = examineServices(liveView(node, now));
-      const problems = check.findings.filter(isProblem);
-      const down = (lastValue(node.facts.services) ?? []).filter(isDown);
+      const check = checkServices(withoutNodeDetails(node, now));
+      const problems = check.findings.filter(isProblemFinding);
+      const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
       // The text has the full reason, because a health finding has no separate details.
       const findings = problems.map((one, at) => ({
         ...one,
-        text: down[at] ? serviceReason(down[at]) : one.text,
+        text: down[at] ? describeServiceProblem(down[at]) : one.text,
       }));
       return [{ ...check, findings }];
     },
@@ -123,8 +133,8 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
 
 /** This check only appears if an API server has a problem, since finding none does not prove that they serve. */
 export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
-  const look: NodeChecker = (node) => apiServerCheck({ node });
-  const troubled = nodes.filter((node) => !isSilent(node) && look(node).length > 0);
+  const look: NodeChecker = (node) => checkApiServer({ node });
+  const failing = nodes.filter((node) => !isUnresponsive(node) && look(node).length > 0);
   const titles = { id: 'api-servers', title: 'API servers are serving', passed: '' };
-  return troubled.length === 0 ? [] : [checkNodes(troubled, { ...titles, look })];
+  return failing.length === 0 ? [] : [checkNodes(failing, { ...titles, look })];
 }

@@ -1,17 +1,17 @@
 import { talosctlLine } from '../command-line.ts';
-import { issuerIn, examineCertificate as talosconfigCheck } from '../doctor/access.ts';
+import { checkClientCertificate, findIssuerAddress } from '../doctor/access.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
-import { getLoadError, isNotAllowed, lastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { getLastValue, getLoadError, isNotAllowed } from '../loaded.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
 import { compareVersions } from '../versions.ts';
-import { etcdChecks } from './etcd-checks.ts';
-import { answersCheck, apiServersCheck, servicesCheck, stageCheck } from './node-checks.ts';
-import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding } from './types.ts';
+import { etcdHealthChecks } from './etcd-checks.ts';
+import { apiServersCheck, machinesReadyCheck, nodesRespondCheck, servicesUpCheck } from './node-checks.ts';
+import { createHealthCheck, createHealthFinding, type HealthCheck, type HealthFinding } from './types.ts';
 
 /** This data comes from Talos only, without Kubernetes. */
-export interface TalosView {
+export interface TalosHealthInput {
   /** The time is in epoch milliseconds. */
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
@@ -20,13 +20,13 @@ export interface TalosView {
   readonly certificateNotAfter: number | null;
 }
 
-function certificateCheck(view: TalosView): HealthCheck {
+function certificateCheck(view: TalosHealthInput): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
-  const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
-  const findings = talosconfigCheck(view, issuerIn(view.nodes)).findings.map((one) =>
-    healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
+  const unknown = createHealthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
+  const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
+    createHealthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
   );
-  return concludeCheck({
+  return createHealthCheck({
     id: 'certificate',
     title: 'talosconfig certificate',
     passed: notAfter === null ? '' : `until ${new Date(notAfter).toISOString().slice(0, 10)}`,
@@ -42,36 +42,36 @@ function formatVersionGroups(byVersion: ReadonlyMap<string, readonly string[]>):
   return [...byVersion]
     .toSorted(([a], [b]) => compareVersions(a, b))
     .map(([version, names]) => {
-      const who = names.length > maxNamedNodes ? `${names.length} nodes` : names.join(', ');
-      return `${version} (${who})`;
+      const nodesText = names.length > maxNamedNodes ? `${names.length} nodes` : names.join(', ');
+      return `${version} (${nodesText})`;
     })
     .join(', ');
 }
 
 /** Mixed versions are only a warning, because they are normal during an upgrade. */
-function versionsCheck({ nodes }: TalosView): HealthCheck {
-  const answering = nodes.filter(({ contact }) => contact.state === 'answering');
-  const known = answering.flatMap((node) => {
-    const version = lastValue(node.facts.version)?.talosVersion;
+function versionsCheck({ nodes }: TalosHealthInput): HealthCheck {
+  const responding = nodes.filter(({ contact }) => contact.state === 'answering');
+  const known = responding.flatMap((node) => {
+    const version = getLastValue(node.facts.version)?.talosVersion;
     return version === undefined ? [] : [{ version, name: nodeName(node) }];
   });
   const byVersion = new Map(
     [...Map.groupBy(known, ({ version }) => version)].map(([version, list]) => [version, list.map(({ name }) => name)]),
   );
   const isReading =
-    answering.some(({ facts }) => facts.version.status === 'loading') ||
-    nodes.some(({ contact }) => contact.state !== 'answering' && contact.failures < triesUntilUnhealthy);
-  const unread = answering.flatMap((node): HealthFinding[] => {
+    responding.some(({ facts }) => facts.version.status === 'loading') ||
+    nodes.some(({ contact }) => contact.state !== 'answering' && contact.failures < failureThreshold);
+  const unread = responding.flatMap((node): HealthFinding[] => {
     const { version } = node.facts;
-    const error = lastValue(version) === null ? getLoadError(version) : null;
+    const error = getLastValue(version) === null ? getLoadError(version) : null;
     if (!error) return [];
     const state = isNotAllowed(version) ? 'not allowed' : 'warning';
-    return [healthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];
+    return [createHealthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];
   });
   const nobody =
-    answering.length === 0 && !isReading ? [healthFinding('warning', 'unknown, because no node responds')] : [];
-  const mixed = byVersion.size > 1 ? [healthFinding('warning', formatVersionGroups(byVersion))] : [];
-  return concludeCheck({
+    responding.length === 0 && !isReading ? [createHealthFinding('warning', 'unknown, because no node responds')] : [];
+  const mixed = byVersion.size > 1 ? [createHealthFinding('warning', formatVersionGroups(byVersion))] : [];
+  return createHealthCheck({
     id: 'versions',
     title: 'Talos version',
     passed: [...byVersion.keys()].join(''),
@@ -81,14 +81,14 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
 }
 
 /** Checks the cluster's health from Talos alone, without waiting for Kubernetes. */
-export function talosChecks(view: TalosView): readonly HealthCheck[] {
+export function talosHealthChecks(view: TalosHealthInput): readonly HealthCheck[] {
   const { nodes, etcd, trouble } = view;
   return [
     certificateCheck(view),
-    answersCheck(nodes, trouble),
-    stageCheck(nodes, view.now),
-    servicesCheck(nodes, view.now),
-    ...etcdChecks(etcd, nodes),
+    nodesRespondCheck(nodes, trouble),
+    machinesReadyCheck(nodes, view.now),
+    servicesUpCheck(nodes, view.now),
+    ...etcdHealthChecks(etcd, nodes),
     ...apiServersCheck(nodes),
     versionsCheck(view),
   ];

@@ -1,21 +1,21 @@
 import { kubectlLine } from '../command-line.ts';
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { andMore } from '../words.ts';
-import { findInspectTarget, splitStepMessage, withName } from './look-at.ts';
+import { findInspectTarget, splitStepMessage, withNodeName } from './look-at.ts';
 import {
-  gravest,
+  createHealthFinding,
+  getWorstState,
   type HealthCheck,
+  type HealthCheckState,
   type HealthFinding,
   type HealthReport,
-  type HealthState,
   type HealthStep,
-  healthFinding,
-  schedulableStep,
+  schedulableStepName,
 } from './types.ts';
 
 /** The remedy uses kubectl, because Talos does not know the pods that talosctl waits for. */
-function remedyFor(step: string): string | null {
+function getStepRemedy(step: string): string | null {
   const [, name] = /^(kube-proxy|coredns) to report ready$/.exec(step) ?? [];
   if (name === undefined) return null;
   const label = name === 'coredns' ? 'kube-dns' : name;
@@ -30,18 +30,23 @@ function stepFindings(
   const parts = splitStepMessage(step);
   const messages = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
   return messages.map((part) =>
-    healthFinding(state, withName(part, nodes), findInspectTarget(step.name, part, nodes), remedyFor(step.name)),
+    createHealthFinding(
+      state,
+      withNodeName(part, nodes),
+      findInspectTarget(step.name, part, nodes),
+      getStepRemedy(step.name),
+    ),
   );
 }
 
 /** A cordon is not a fault, but talosctl would wait until it ends, so the cordon is reported instead. */
 function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
   const findings = cordoned.map((node) =>
-    healthFinding(
+    createHealthFinding(
       'warning',
       `${nodeName(node)}: cordoned`,
       { kind: 'node', address: node.address },
-      `${kubectlLine('uncordon', lastValue(node.facts.kubernetes)?.name ?? nodeName(node))}, if the cordon is not wanted`,
+      `${kubectlLine('uncordon', getLastValue(node.facts.kubernetes)?.name ?? nodeName(node))}, if the cordon is not wanted`,
     ),
   );
   const names = cordoned.map(nodeName).join(', ');
@@ -49,7 +54,7 @@ function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): Healt
   return { id: step.name, title: step.name, state: 'warning', summary, findings };
 }
 
-function summarizeFindings(state: HealthState, findings: readonly HealthFinding[]): string {
+function summarizeFindings(state: HealthCheckState, findings: readonly HealthFinding[]): string {
   const [first] = findings;
   if (!first) return state === 'reading' ? 'waiting' : '';
   return first.reason + andMore(findings.length - 1, ', ');
@@ -65,8 +70,8 @@ function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeReco
 }
 
 /** Reports why `talosctl health` ended if no step failed. */
-function endingCheck(problem: string): HealthCheck {
-  const findings = [healthFinding('failed', problem)];
+function earlyExitCheck(problem: string): HealthCheck {
+  const findings = [createHealthFinding('failed', problem)];
   return {
     id: 'ended',
     title: 'talosctl health completes',
@@ -80,20 +85,20 @@ function endingCheck(problem: string): HealthCheck {
  * Turns the steps of `talosctl health` into checks. A step that was still waiting at the end has failed. Whether nodes
  * are schedulable is read from the nodes themselves (docs/dev/talos.md, "Health").
  */
-export function talosctlSteps(
+export function evaluateHealthSteps(
   report: HealthReport,
   nodes: readonly NodeRecord[],
-  cordoned = nodes.filter(({ facts }) => lastValue(facts.kubernetes)?.cordoned),
+  cordoned = nodes.filter(({ facts }) => getLastValue(facts.kubernetes)?.cordoned),
 ): readonly HealthCheck[] {
   const { steps, isOver, problem } = report;
   const isLeftOut = ({ name, state }: HealthStep): boolean =>
-    name === schedulableStep && state !== 'passed' && cordoned.length > 0;
+    name === schedulableStepName && state !== 'passed' && cordoned.length > 0;
   const checks = steps.map((step) =>
     isLeftOut(step) ? cordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
   );
   // talosctl timed out waiting for the cordon.
-  const isExplained = steps.some(isLeftOut) && gravest(checks.map(({ state }) => state)) !== 'failed';
+  const isExplained = steps.some(isLeftOut) && getWorstState(checks.map(({ state }) => state)) !== 'failed';
   const isSilent = isOver && steps.length === 0 && problem === null;
   const ending = problem ?? (isSilent ? 'it printed nothing' : null);
-  return ending === null || isExplained ? checks : [...checks, endingCheck(ending)];
+  return ending === null || isExplained ? checks : [...checks, earlyExitCheck(ending)];
 }

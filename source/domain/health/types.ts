@@ -8,7 +8,7 @@ export type InspectTarget =
   | { readonly kind: 'etcd' };
 
 /** `not allowed` means that the talosconfig's role may not read the data. Unread data never passes. */
-export type HealthState = 'passed' | 'warning' | 'not allowed' | 'reading' | 'failed';
+export type HealthCheckState = 'passed' | 'warning' | 'not allowed' | 'reading' | 'failed';
 
 export interface HealthFinding {
   readonly state: 'failed' | 'warning' | 'not allowed';
@@ -24,23 +24,23 @@ export interface HealthCheck {
   /** The ID is unique within a list of checks. */
   readonly id: string;
   readonly title: string;
-  readonly state: HealthState;
+  readonly state: HealthCheckState;
   /** One line with the result, the pending read or the first finding. */
   readonly summary: string;
   readonly findings: readonly HealthFinding[];
 }
 
-const byGravity: readonly HealthState[] = ['passed', 'warning', 'not allowed', 'reading', 'failed'];
+const stateSeverityOrder: readonly HealthCheckState[] = ['passed', 'warning', 'not allowed', 'reading', 'failed'];
 
 /** Returns `passed` for an empty list. */
-export function gravest(states: readonly HealthState[]): HealthState {
-  return states.reduce<HealthState>(
-    (worst, state) => (byGravity.indexOf(state) > byGravity.indexOf(worst) ? state : worst),
+export function getWorstState(states: readonly HealthCheckState[]): HealthCheckState {
+  return states.reduce<HealthCheckState>(
+    (worst, state) => (stateSeverityOrder.indexOf(state) > stateSeverityOrder.indexOf(worst) ? state : worst),
     'passed',
   );
 }
 
-export function healthFinding(
+export function createHealthFinding(
   state: HealthFinding['state'],
   reason: string,
   lookAt: InspectTarget | null = null,
@@ -49,7 +49,7 @@ export function healthFinding(
   return { state, reason, lookAt, remedy };
 }
 
-interface Outcome {
+interface HealthCheckInput {
   readonly id: string;
   readonly title: string;
   /** The summary to show if there are no findings. */
@@ -60,9 +60,9 @@ interface Outcome {
 }
 
 /** A failure is reported at once, even if other data is still being read. */
-export function concludeCheck({ id, title, passed, findings, reading }: Outcome): HealthCheck {
+export function createHealthCheck({ id, title, passed, findings, reading }: HealthCheckInput): HealthCheck {
   const states = [...findings.map(({ state }) => state), ...(reading === null ? [] : ['reading' as const])];
-  const state = gravest(states);
+  const state = getWorstState(states);
   const first = findings.find((one) => one.state === state);
   const summary = first && first.reason + andMore(findings.length - 1, ', ');
   return { id, title, state, summary: summary ?? (state === 'reading' ? (reading ?? '') : passed), findings };
@@ -71,7 +71,7 @@ export function concludeCheck({ id, title, passed, findings, reading }: Outcome)
 /**
  * The last step of `talosctl health`. If any node is cordoned, it waits until the timeout (docs/dev/talos.md, "Health").
  */
-export const schedulableStep = 'all k8s nodes to report schedulable';
+export const schedulableStepName = 'all k8s nodes to report schedulable';
 
 /** One line of `talosctl health`. */
 export interface HealthStep {

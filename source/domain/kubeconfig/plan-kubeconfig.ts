@@ -1,25 +1,25 @@
 import type {
-  EntryKind,
-  FileContext,
-  FileSummary,
+  AdminKubeconfigInfo,
   KubeconfigChange,
+  KubeconfigContext,
+  KubeconfigEntryKind,
   KubeconfigPlan,
-  ListedKubeconfig,
-  Offered,
-  Wishes,
+  KubeconfigSummary,
+  KubeconfigWriteOptions,
+  OtherKubeconfigFile,
 } from './types.ts';
 
 /** Tools that display a kubeconfig cannot handle longer names. */
 const maxContextNameLength = 253;
 
 /** Returns an error message, or null if the name is valid. */
-export function nameProblem(name: string): string | null {
+export function validateContextName(name: string): string | null {
   if (name === '') return 'a context needs a name';
   if (name.length > maxContextNameLength) return `the name is longer than ${maxContextNameLength} characters`;
   return /^[^\s\p{C}]+$/u.test(name) ? null : 'names cannot contain spaces or invisible characters';
 }
 
-const empty: FileSummary = { clusters: [], users: [], contexts: [], current: null };
+const emptySummary: KubeconfigSummary = { clusters: [], users: [], contexts: [], current: null };
 
 /** Tries "homelab", then "homelab-1" and so on, as talosctl does when it does not overwrite. */
 function findFreeName(name: string, taken: readonly { readonly name: string }[]): string {
@@ -30,12 +30,12 @@ function findFreeName(name: string, taken: readonly { readonly name: string }[])
   return `${name}-${count}`;
 }
 
-interface Named {
+interface PlannedEntry {
   readonly name: string;
   readonly change: KubeconfigChange;
 }
 
-interface Existing {
+interface ExistingEntry {
   readonly name: string;
   readonly isSame: boolean;
 }
@@ -45,32 +45,35 @@ interface Existing {
  * if the existing entry is for the same cluster.
  */
 function planEntry(
-  wanted: string,
-  there: readonly Existing[],
-  elsewhere: readonly Existing[],
+  requested: string,
+  inFile: readonly ExistingEntry[],
+  elsewhere: readonly ExistingEntry[],
   overwrites: boolean,
   renews: boolean,
-): Named {
-  const existing = there.find(({ name }) => name === wanted);
-  if (existing?.isSame) return { name: wanted, change: 'unchanged' };
-  if (existing && overwrites) return { name: wanted, change: renews ? 'renewed' : 'replaced' };
-  const isHiding = elsewhere.some(({ name, isSame }) => name === wanted && !isSame);
+): PlannedEntry {
+  const existing = inFile.find(({ name }) => name === requested);
+  if (existing?.isSame) return { name: requested, change: 'unchanged' };
+  if (existing && overwrites) return { name: requested, change: renews ? 'renewed' : 'replaced' };
+  const isHiding = elsewhere.some(({ name, isSame }) => name === requested && !isSame);
   const isFree = !existing && !isHiding;
-  return { name: isFree ? wanted : findFreeName(wanted, [...there, ...elsewhere]), change: 'added' };
+  return { name: isFree ? requested : findFreeName(requested, [...inFile, ...elsewhere]), change: 'added' };
 }
 
-function sameServerContexts({ clusters, contexts }: FileSummary, { server }: Offered): readonly string[] {
+function listSameServerContexts(
+  { clusters, contexts }: KubeconfigSummary,
+  { server }: AdminKubeconfigInfo,
+): readonly string[] {
   const same = clusters.filter((one) => one.server === server).map(({ name }) => name);
   return contexts.filter(({ cluster }) => same.includes(cluster)).map(({ name }) => name);
 }
 
 /** Returns the reason why another file in KUBECONFIG prevents the change, or null. */
-function blockedElsewhere(
-  { context }: Drafted,
+function findOtherFileBlocker(
+  { context }: DraftEntries,
   takenIn: string | null,
-  earlier: ListedKubeconfig | undefined,
+  earlier: OtherKubeconfigFile | undefined,
   freeName: string | null,
-  { makesCurrent }: Wishes,
+  { makesCurrent }: KubeconfigWriteOptions,
 ): string | null {
   if (takenIn !== null) {
     return `${takenIn} already has a context ${context.name}: write to that file to replace it, or use another name, e.g. ${freeName}`;
@@ -80,42 +83,45 @@ function blockedElsewhere(
 }
 
 /** `isRenewal` is true if the existing context points to the same server. */
-function blockedBy(
-  draft: Drafted,
+function findContextBlocker(
+  draft: DraftEntries,
   isRenewal: boolean,
   isCurrentKept: boolean,
   freeName: string | null,
-  { overwrites }: Wishes,
+  { overwrites }: KubeconfigWriteOptions,
 ): string | null {
   const { context } = draft;
-  const problem = nameProblem(context.name);
+  const problem = validateContextName(context.name);
   if (problem !== null) return problem;
-  if (isAllThere({ entries: toEntryPlans(draft) }))
+  if (isKubeconfigUpToDate({ entries: toEntryPlans(draft) }))
     return isCurrentKept ? 'already up to date; nothing to change' : null;
   if (freeName === null || overwrites) return null;
   const what = isRenewal ? 'renew it, as the server is the same' : 'replace it';
   return `the context ${context.name} already exists: ${what}, or use another name, e.g. ${freeName}`;
 }
 
-export const isAllThere = ({ entries }: Pick<KubeconfigPlan, 'entries'>): boolean =>
+export const isKubeconfigUpToDate = ({ entries }: Pick<KubeconfigPlan, 'entries'>): boolean =>
   Object.values(entries).every(({ change }) => change === 'unchanged');
 
-interface Drafted {
-  readonly cluster: Named;
-  readonly user: Named;
-  readonly context: Named;
+interface DraftEntries {
+  readonly cluster: PlannedEntry;
+  readonly user: PlannedEntry;
+  readonly context: PlannedEntry;
 }
 
 /** Another cluster may use the same names. Replacing an entry changes every context that uses it. */
-function affectedBy({ cluster, user, context }: Drafted, { contexts }: FileSummary): readonly string[] {
-  const isReplaced = ({ change }: Named): boolean => change === 'renewed' || change === 'replaced';
-  const uses = (one: FileContext): boolean =>
+function listAffectedContexts(
+  { cluster, user, context }: DraftEntries,
+  { contexts }: KubeconfigSummary,
+): readonly string[] {
+  const isReplaced = ({ change }: PlannedEntry): boolean => change === 'renewed' || change === 'replaced';
+  const uses = (one: KubeconfigContext): boolean =>
     (isReplaced(cluster) && one.cluster === cluster.name) || (isReplaced(user) && one.user === user.name);
   return contexts.filter((one) => one.name !== context.name && uses(one)).map(({ name }) => name);
 }
 
-function toEntryPlans({ cluster, user, context }: Drafted): KubeconfigPlan['entries'] {
-  const entry = <K extends EntryKind>(kind: K, { name, change }: Named) => ({ kind, name, change });
+function toEntryPlans({ cluster, user, context }: DraftEntries): KubeconfigPlan['entries'] {
+  const entry = <K extends KubeconfigEntryKind>(kind: K, { name, change }: PlannedEntry) => ({ kind, name, change });
   return {
     cluster: entry('cluster', cluster),
     user: entry('user', user),
@@ -124,12 +130,12 @@ function toEntryPlans({ cluster, user, context }: Drafted): KubeconfigPlan['entr
 }
 
 function draftEntries(
-  offered: Offered,
-  file: FileSummary,
-  wishes: Wishes,
-  listed: readonly ListedKubeconfig[],
-): Drafted {
-  const { overwrites } = wishes;
+  offered: AdminKubeconfigInfo,
+  file: KubeconfigSummary,
+  options: KubeconfigWriteOptions,
+  listed: readonly OtherKubeconfigFile[],
+): DraftEntries {
+  const { overwrites } = options;
   const isSameServer = file.clusters.some(({ name, server }) => name === offered.cluster && server === offered.server);
   const cluster = planEntry(
     offered.cluster,
@@ -145,26 +151,26 @@ function draftEntries(
     overwrites,
     isSameServer,
   );
-  const name = wishes.contextName ?? offered.context;
-  const there = file.contexts.map((one) => ({
+  const name = options.contextName ?? offered.context;
+  const inFile = file.contexts.map((one) => ({
     name: one.name,
     isSame: one.cluster === cluster.name && one.user === user.name,
   }));
   // The user chose this name, so never add a number.
-  const isTaken = there.some((one) => one.name === name);
-  const planned = planEntry(name, there, [], true, isSameServer);
+  const isTaken = inFile.some((one) => one.name === name);
+  const planned = planEntry(name, inFile, [], true, isSameServer);
   return { cluster, user, context: isTaken ? planned : { name, change: 'added' } };
 }
 
 /** Returns the current context as kubectl sees it, before and after the change. */
 function planCurrentContext(
   name: string,
-  there: FileSummary,
-  listed: readonly ListedKubeconfig[],
-  { makesCurrent }: Wishes,
+  inFile: KubeconfigSummary,
+  listed: readonly OtherKubeconfigFile[],
+  { makesCurrent }: KubeconfigWriteOptions,
 ): Pick<KubeconfigPlan, 'currentBefore' | 'currentAfter' | 'writesCurrent'> {
   const earlier = listed.filter(({ isEarlier }) => isEarlier);
-  const all = [...earlier, there, ...listed.filter(({ isEarlier }) => !isEarlier)];
+  const all = [...earlier, inFile, ...listed.filter(({ isEarlier }) => !isEarlier)];
   const currentBefore = all.map(({ current }) => current).find((current) => current !== null) ?? null;
   // If there are contexts but no current one, the user prefers to name the context each time.
   const isFirst = currentBefore === null && all.every(({ contexts }) => contexts.length === 0);
@@ -179,36 +185,36 @@ function planCurrentContext(
  * @param listed - the other files that kubectl reads with it
  */
 export function planKubeconfig(
-  offered: Offered,
-  file: FileSummary | null,
-  wishes: Wishes,
-  listed: readonly ListedKubeconfig[] = [],
+  offered: AdminKubeconfigInfo,
+  file: KubeconfigSummary | null,
+  options: KubeconfigWriteOptions,
+  listed: readonly OtherKubeconfigFile[] = [],
 ): KubeconfigPlan {
-  const isOwn = wishes.way === 'own';
-  const there = isOwn || file === null ? empty : file;
-  const draft = draftEntries(offered, there, wishes, listed);
+  const isOwn = options.way === 'own';
+  const inFile = isOwn || file === null ? emptySummary : file;
+  const draft = draftEntries(offered, inFile, options, listed);
   const { name } = draft.context;
-  const contexts = [there, ...listed].flatMap((one) => one.contexts);
-  const sameServer = [there, ...listed].flatMap((one) => sameServerContexts(one, offered));
+  const contexts = [inFile, ...listed].flatMap((one) => one.contexts);
+  const sameServer = [inFile, ...listed].flatMap((one) => listSameServerContexts(one, offered));
   const freeName = contexts.some((one) => one.name === name) ? findFreeName(name, contexts) : null;
   const takenIn = listed.find((one) => one.contexts.some((context) => context.name === name))?.path ?? null;
   const earlier = listed.find(({ isEarlier, current }) => isEarlier && current !== null);
   const isFileTaken = isOwn && file !== null;
   const fileBlocked =
-    isFileTaken && !wishes.overwrites ? 'the file already exists: replace it, or choose another path' : null;
-  const current = planCurrentContext(name, there, listed, wishes);
+    isFileTaken && !options.overwrites ? 'the file already exists: replace it, or choose another path' : null;
+  const current = planCurrentContext(name, inFile, listed, options);
   const isCurrentKept = current.currentAfter === current.currentBefore;
-  const changes = Object.values(draft).map(({ change }: Named) => change);
+  const changes = Object.values(draft).map(({ change }: PlannedEntry) => change);
   return {
     entries: toEntryPlans(draft),
     ...current,
-    kept: there.contexts.filter((one) => one.name !== name).length,
-    affected: affectedBy(draft, there),
+    kept: inFile.contexts.filter((one) => one.name !== name).length,
+    affected: listAffectedContexts(draft, inFile),
     sameServer: sameServer.filter((one) => one !== name),
     replaces: isFileTaken || changes.some((change) => change === 'renewed' || change === 'replaced'),
     blocked:
-      blockedElsewhere(draft, takenIn, earlier, freeName, wishes) ??
-      blockedBy(draft, sameServer.includes(name), isCurrentKept, freeName, wishes) ??
+      findOtherFileBlocker(draft, takenIn, earlier, freeName, options) ??
+      findContextBlocker(draft, sameServer.includes(name), isCurrentKept, freeName, options) ??
       fileBlocked,
     freeName,
     takenIn,

@@ -1,5 +1,5 @@
 /** The cluster's admin kubeconfig, without its secrets. */
-export interface Offered {
+export interface AdminKubeconfigInfo {
   readonly cluster: string;
   readonly user: string;
   /** Talos names the context `admin@CLUSTER`. */
@@ -10,39 +10,39 @@ export interface Offered {
 }
 
 /** A cluster entry of a kubeconfig file, without secrets. */
-export interface FileCluster {
+export interface KubeconfigCluster {
   readonly name: string;
   readonly server: string | null;
   /** Whether the entry is identical to the one in the cluster's admin kubeconfig. */
   readonly isSame: boolean;
 }
 
-export interface FileUser {
+export interface KubeconfigUser {
   readonly name: string;
   readonly isSame: boolean;
 }
 
-export interface FileContext {
+export interface KubeconfigContext {
   readonly name: string;
   readonly cluster: string;
   readonly user: string;
 }
 
-export interface FileSummary {
-  readonly clusters: readonly FileCluster[];
-  readonly users: readonly FileUser[];
-  readonly contexts: readonly FileContext[];
+export interface KubeconfigSummary {
+  readonly clusters: readonly KubeconfigCluster[];
+  readonly users: readonly KubeconfigUser[];
+  readonly contexts: readonly KubeconfigContext[];
   readonly current: string | null;
 }
 
 /** Another file in KUBECONFIG. kubectl merges them, and the first with an entry or a current context wins. */
-export interface ListedKubeconfig extends FileSummary {
+export interface OtherKubeconfigFile extends KubeconfigSummary {
   readonly path: string;
   /** Whether kubectl reads this file before the one that is written. */
   readonly isEarlier: boolean;
 }
 
-export interface Wishes {
+export interface KubeconfigWriteOptions {
   /** `own` writes a separate file with only this cluster. */
   readonly way: 'merge' | 'own';
   /** If this is null, the name from Talos is used. */
@@ -52,19 +52,19 @@ export interface Wishes {
   readonly overwrites: boolean;
 }
 
-export type EntryKind = 'cluster' | 'user' | 'context';
+export type KubeconfigEntryKind = 'cluster' | 'user' | 'context';
 
 /** `renewed` means new credentials for the same cluster. */
 export type KubeconfigChange = 'added' | 'renewed' | 'replaced' | 'unchanged';
 
 export interface EntryPlan {
-  readonly kind: EntryKind;
+  readonly kind: KubeconfigEntryKind;
   readonly name: string;
   readonly change: KubeconfigChange;
 }
 
 export interface KubeconfigPlan {
-  readonly entries: Readonly<Record<EntryKind, EntryPlan>>;
+  readonly entries: Readonly<Record<KubeconfigEntryKind, EntryPlan>>;
   /** The context that kubectl uses by default, across all files in KUBECONFIG, or null if there is none. */
   readonly currentBefore: string | null;
   readonly currentAfter: string | null;
@@ -87,10 +87,10 @@ export interface KubeconfigPlan {
 }
 
 /** The secrets stay inside this object until a file is written. */
-export interface KubeconfigOffer {
-  readonly offered: Offered;
+export interface AdminKubeconfig {
+  readonly offered: AdminKubeconfigInfo;
   /** @throws AppError `configuration` if the file's content cannot be parsed */
-  summarise(file: string): FileSummary;
+  summarise(file: string): KubeconfigSummary;
   /**
    * Returns the whole file after applying the plan. `before` is its current content, or null for a new file.
    * @throws AppError `configuration` if writing would cause damage

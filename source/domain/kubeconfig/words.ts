@@ -1,21 +1,21 @@
-import { isAddress, toCanonicalHost } from '../address.ts';
+import { isIpAddress, toCanonicalHost } from '../address.ts';
 import { dayMs } from '../duration.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { joinFirst } from '../words.ts';
-import type { EntryKind, KubeconfigChange, KubeconfigPlan, Offered } from './types.ts';
+import type { AdminKubeconfigInfo, KubeconfigChange, KubeconfigEntryKind, KubeconfigPlan } from './types.ts';
 
-const verbs: Readonly<Record<KubeconfigChange, string>> = {
+const changeLabels: Readonly<Record<KubeconfigChange, string>> = {
   added: 'is added',
   renewed: 'is renewed',
   replaced: 'is replaced',
   unchanged: 'already exists and stays unchanged',
 };
 
-const kinds: readonly EntryKind[] = ['cluster', 'user', 'context'];
+const entryKinds: readonly KubeconfigEntryKind[] = ['cluster', 'user', 'context'];
 
 /** Returns one sentence per change, using the names as they are in the files. */
 export function describeKubeconfigPlan({ entries, currentBefore, currentAfter }: KubeconfigPlan): readonly string[] {
-  const changed = kinds.map((kind) => `the ${kind} ${entries[kind].name} ${verbs[entries[kind].change]}`);
+  const changed = entryKinds.map((kind) => `the ${kind} ${entries[kind].name} ${changeLabels[entries[kind].change]}`);
   if (currentAfter === null) return [...changed, 'there is no current context'];
   if (currentAfter === currentBefore) return [...changed, `the current context stays ${currentAfter}`];
   const before = currentBefore === null ? '' : `, instead of ${currentBefore}`;
@@ -24,7 +24,7 @@ export function describeKubeconfigPlan({ entries, currentBefore, currentAfter }:
 
 const maxListedNames = 4;
 
-const names = (all: readonly string[]): string => joinFirst(all, maxListedNames);
+const formatNames = (all: readonly string[]): string => joinFirst(all, maxListedNames);
 
 interface SideEffect {
   readonly text: string;
@@ -32,11 +32,11 @@ interface SideEffect {
   readonly isRisky: boolean;
 }
 
-export function sideEffects({ kept, affected, sameServer, replaces }: KubeconfigPlan): readonly SideEffect[] {
+export function listSideEffects({ kept, affected, sameServer, replaces }: KubeconfigPlan): readonly SideEffect[] {
   const unchanged = `${kept} other context${kept === 1 ? '' : 's'} in the file stay${kept === 1 ? 's' : ''} unchanged`;
   const all: readonly (readonly [applies: boolean, text: string, isRisky: boolean])[] = [
-    [affected.length > 0, `this also changes ${names(affected)}, which use the replaced entries`, true],
-    [sameServer.length > 0, `the same server is already configured as ${names(sameServer)}`, false],
+    [affected.length > 0, `this also changes ${formatNames(affected)}, which use the replaced entries`, true],
+    [sameServer.length > 0, `the same server is already configured as ${formatNames(sameServer)}`, false],
     [kept > 0, unchanged, false],
     [replaces, 'the old file is kept next to it as .bak-…', true],
   ];
@@ -44,7 +44,7 @@ export function sideEffects({ kept, affected, sameServer, replaces }: Kubeconfig
 }
 
 /** `now` is in epoch milliseconds. */
-export function describeCertExpiry({ certificateNotAfter }: Offered, now: number): string {
+export function describeCertExpiry({ certificateNotAfter }: AdminKubeconfigInfo, now: number): string {
   if (certificateNotAfter === null) return 'none, because it uses a token';
   const date = new Date(certificateNotAfter).toISOString().slice(0, 10);
   const days = Math.floor((certificateNotAfter - now) / dayMs);
@@ -54,7 +54,7 @@ export function describeCertExpiry({ certificateNotAfter }: Offered, now: number
 
 export function describeWrittenFile(
   { path, backup, plan }: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
-  { server }: Offered,
+  { server }: AdminKubeconfigInfo,
 ): readonly string[] {
   const { context } = plan.entries;
   const use =
@@ -68,13 +68,13 @@ export function describeWrittenFile(
   ];
 }
 
-const loopback = /^(127\.|::1$|localhost$)/;
+const loopbackPattern = /^(127\.|::1$|localhost$)/;
 
 /** Returns a warning about the kubeconfig's API server URL, or null if there is nothing to warn about. */
-export function serverWarning(server: string, nodes: readonly NodeRecord[]): string | null {
+export function getServerWarning(server: string, nodes: readonly NodeRecord[]): string | null {
   if (!URL.canParse(server)) return 'the server URL is invalid; kubectl cannot connect';
   const host = new URL(server).hostname.replace(/^\[|\]$/g, '');
-  if (loopback.test(host)) return `the server ${host} is this machine; it works only through a tunnel or proxy`;
+  if (loopbackPattern.test(host)) return `the server ${host} is this machine; it works only through a tunnel or proxy`;
   const owner = nodes.find(
     ({ address, announced }) => toCanonicalHost(address) === host || announced.addresses.includes(host),
   );
@@ -82,6 +82,6 @@ export function serverWarning(server: string, nodes: readonly NodeRecord[]): str
     const better = 'if that matters, use a virtual IP or load balancer as the cluster endpoint';
     return `the server ${host} is ${nodeName(owner)}, so kubectl fails while that node is down; ${better}`;
   }
-  if (isAddress(host)) return null;
+  if (isIpAddress(host)) return null;
   return `the server ${host} is a host name; if it points to only one node, kubectl fails while that node is down`;
 }

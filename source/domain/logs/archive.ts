@@ -1,6 +1,6 @@
-import type { LineLevel } from './chunk.ts';
-import { createRing, type LogMark, type LogRing, type OwnedRing } from './ring.ts';
-import { type LogSource, sourceKey } from './source.ts';
+import type { StoredLineLevel } from './chunk.ts';
+import { createLogRing, type LogMark, type LogRing, type MutableLogRing } from './ring.ts';
+import { getLogSourceKey, type LogSource } from './source.ts';
 
 /** Holds all retained logs under one shared memory limit. */
 export interface LogArchive {
@@ -27,7 +27,7 @@ export interface LogArchive {
     from: number,
     to: number,
     at: number | null,
-    level: LineLevel,
+    level: StoredLineLevel,
     arrivedAt: number,
   ): void;
   /** The mark gets the sort time of the previous line. */
@@ -41,16 +41,16 @@ const maxChunkBytes = 256 * 1024;
 const minChunkCount = 64;
 
 /** `memoryBytes` is the limit for all lines together. */
-export function createArchive(memoryBytes: number): LogArchive {
+export function createLogArchive(memoryBytes: number): LogArchive {
   const chunkBytes = Math.min(maxChunkBytes, Math.ceil(memoryBytes / minChunkCount));
-  const owned = new Map<LogRing, OwnedRing>();
-  const byKey = new Map<string, OwnedRing>();
-  let rings: readonly OwnedRing[] = [];
+  const owned = new Map<LogRing, MutableLogRing>();
+  const byKey = new Map<string, MutableLogRing>();
+  let rings: readonly MutableLogRing[] = [];
   let total = 0;
   let version = 0;
   let arrived = 0;
 
-  function change(ring: LogRing, act: (own: OwnedRing) => void): void {
+  function updateRing(ring: LogRing, act: (own: MutableLogRing) => void): void {
     const own = owned.get(ring);
     if (own === undefined) return;
     const before = own.bytes;
@@ -59,11 +59,11 @@ export function createArchive(memoryBytes: number): LogArchive {
     version++;
   }
 
-  function makeRoom(): void {
+  function enforceMemoryLimit(): void {
     while (total > memoryBytes) {
       // Drop from the largest ring, so that a flood never removes a quiet log.
       const largest = rings.reduce((max, ring) => (ring.bytes > max.bytes ? ring : max));
-      change(largest, (own) => own.dropOldest());
+      updateRing(largest, (own) => own.dropOldest());
     }
   }
 
@@ -77,23 +77,23 @@ export function createArchive(memoryBytes: number): LogArchive {
     get rings() {
       return rings;
     },
-    ring: (source) => byKey.get(sourceKey(source)) ?? null,
+    ring: (source) => byKey.get(getLogSourceKey(source)) ?? null,
     open: (source) => {
-      const known = byKey.get(sourceKey(source));
+      const known = byKey.get(getLogSourceKey(source));
       if (known !== undefined) return known;
-      const ring = createRing(source, chunkBytes);
+      const ring = createLogRing(source, chunkBytes);
       owned.set(ring, ring);
-      byKey.set(sourceKey(source), ring);
+      byKey.set(getLogSourceKey(source), ring);
       rings = [...rings, ring];
       version++;
       return ring;
     },
     close: (source) => {
-      const ring = byKey.get(sourceKey(source));
+      const ring = byKey.get(getLogSourceKey(source));
       if (ring === undefined) return;
-      change(ring, (own) => own.clear());
+      updateRing(ring, (own) => own.clear());
       owned.delete(ring);
-      byKey.delete(sourceKey(source));
+      byKey.delete(getLogSourceKey(source));
       rings = rings.filter((other) => other !== ring);
     },
     append: (ring, bytes, from, to, at, level, arrivedAt) => {
@@ -104,12 +104,12 @@ export function createArchive(memoryBytes: number): LogArchive {
       total += own.bytes - before;
       version++;
       arrived++;
-      if (total > memoryBytes) makeRoom();
+      if (total > memoryBytes) enforceMemoryLimit();
     },
     mark: (ring, mark) => {
-      change(ring, (own) => own.appendMark(mark));
-      makeRoom();
+      updateRing(ring, (own) => own.appendMark(mark));
+      enforceMemoryLimit();
     },
-    replaceMark: (ring, line, mark) => change(ring, (own) => own.replaceMark(line, mark)),
+    replaceMark: (ring, line, mark) => updateRing(ring, (own) => own.replaceMark(line, mark)),
   };
 }

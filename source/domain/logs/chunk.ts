@@ -1,4 +1,4 @@
-import type { Level } from './level.ts';
+import type { LogLevel } from './level.ts';
 
 /** Consecutive lines of one log, stored in shared arrays to avoid an object per line. */
 export interface LogChunk {
@@ -18,19 +18,19 @@ export interface LogChunk {
   levels: Uint8Array;
 }
 
-export const markLevel = 255;
-export const requestLevel = 254;
+export const markLevelCode = 255;
+export const requestLevelCode = 254;
 
-export type LineLevel = Level | typeof requestLevel;
+export type StoredLineLevel = LogLevel | typeof requestLevelCode;
 
-const firstBytes = 4096;
-const firstLines = 32;
-const bytesPerLine = 4 + 8 + 1;
+const initialByteCapacity = 4096;
+const initialLineCapacity = 32;
+const indexBytesPerLine = 4 + 8 + 1;
 /** This approximates the memory of the objects around the arrays. */
-const ownBytes = 512;
+const chunkOverheadBytes = 512;
 /** With shorter lines, the line count limits the chunk, because each line's index entry takes memory too. */
 const minAverageLineBytes = 16;
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const utf8Decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export function createChunk(first: number): LogChunk {
   return {
@@ -44,12 +44,12 @@ export function createChunk(first: number): LogChunk {
   };
 }
 
-export function chunkSize({ bytes, starts }: LogChunk): number {
-  return ownBytes + bytes.length + starts.length * bytesPerLine;
+export function getChunkMemoryBytes({ bytes, starts }: LogChunk): number {
+  return chunkOverheadBytes + bytes.length + starts.length * indexBytesPerLine;
 }
 
 /** An empty chunk accepts a line of any length. */
-export function hasRoom({ used, count }: LogChunk, length: number, chunkBytes: number): boolean {
+export function canFitLine({ used, count }: LogChunk, length: number, chunkBytes: number): boolean {
   return count === 0 || (used + length + 1 <= chunkBytes && count < chunkBytes / minAverageLineBytes);
 }
 
@@ -58,30 +58,30 @@ export function pushLine(chunk: LogChunk, source: Uint8Array, from: number, to: 
   const { used } = chunk;
   const needed = used + to - from + 1;
   if (needed > chunk.bytes.length) {
-    const doubled = Math.min(chunkBytes, Math.max(firstBytes, chunk.bytes.length * 2));
-    chunk.bytes = grown(chunk.bytes, new Uint8Array(Math.max(needed, doubled)));
+    const doubled = Math.min(chunkBytes, Math.max(initialByteCapacity, chunk.bytes.length * 2));
+    chunk.bytes = copyInto(chunk.bytes, new Uint8Array(Math.max(needed, doubled)));
   }
   chunk.bytes.set(source.subarray(from, to), used);
   chunk.bytes[needed - 1] = 0x0a;
   chunk.used = needed;
-  if (chunk.count === chunk.starts.length) resizeLines(chunk, Math.max(firstLines, chunk.count * 2));
+  if (chunk.count === chunk.starts.length) resizeLineIndex(chunk, Math.max(initialLineCapacity, chunk.count * 2));
   chunk.starts[chunk.count] = used;
 }
 
 /** Completes the last pushed line. */
-export function pushEntry(chunk: LogChunk, time: number, level: LineLevel | typeof markLevel): void {
+export function finishLine(chunk: LogChunk, time: number, level: StoredLineLevel | typeof markLevelCode): void {
   chunk.times[chunk.count] = time;
   chunk.levels[chunk.count] = level;
   chunk.count++;
 }
 
 /** Frees unused memory once no more lines will be added. */
-export function seal(chunk: LogChunk): void {
+export function sealChunk(chunk: LogChunk): void {
   if (chunk.used < chunk.bytes.length) chunk.bytes = chunk.bytes.slice(0, chunk.used);
-  if (chunk.count < chunk.starts.length) resizeLines(chunk, chunk.count);
+  if (chunk.count < chunk.starts.length) resizeLineIndex(chunk, chunk.count);
 }
 
-export function dropFirst(chunk: LogChunk, count: number): void {
+export function dropFirstLines(chunk: LogChunk, count: number): void {
   const start = count < chunk.count ? (chunk.starts[count] as number) : chunk.used;
   chunk.bytes = chunk.bytes.slice(start, chunk.used);
   chunk.used -= start;
@@ -93,18 +93,18 @@ export function dropFirst(chunk: LogChunk, count: number): void {
 }
 
 /** Returns the lines [from, to), relative to the chunk, joined with line feeds. */
-export function linesText({ bytes, starts, used, count }: LogChunk, from: number, to: number): string {
+export function decodeLines({ bytes, starts, used, count }: LogChunk, from: number, to: number): string {
   const end = to < count ? (starts[to] as number) : used;
-  return decoder.decode(bytes.subarray(starts[from], end - 1));
+  return utf8Decoder.decode(bytes.subarray(starts[from], end - 1));
 }
 
-function resizeLines(chunk: LogChunk, capacity: number): void {
-  chunk.starts = grown(chunk.starts, new Uint32Array(capacity));
-  chunk.times = grown(chunk.times, new Float64Array(capacity));
-  chunk.levels = grown(chunk.levels, new Uint8Array(capacity));
+function resizeLineIndex(chunk: LogChunk, capacity: number): void {
+  chunk.starts = copyInto(chunk.starts, new Uint32Array(capacity));
+  chunk.times = copyInto(chunk.times, new Float64Array(capacity));
+  chunk.levels = copyInto(chunk.levels, new Uint8Array(capacity));
 }
 
-function grown<T extends Uint8Array | Uint32Array | Float64Array>(old: T, fresh: T): T {
+function copyInto<T extends Uint8Array | Uint32Array | Float64Array>(old: T, fresh: T): T {
   fresh.set(old.length > fresh.length ? old.subarray(0, fresh.length) : old);
   return fresh;
 }

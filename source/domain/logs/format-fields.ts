@@ -1,5 +1,5 @@
-import { epochTime, isoTimeAt } from './format-time.ts';
-import { type Level, noLevel, parseLogLevel } from './level.ts';
+import { parseEpochTime, parseIsoTime } from './format-time.ts';
+import { type LogLevel, noLevel, parseLogLevel } from './level.ts';
 
 export interface LogMessageParts {
   readonly message: string;
@@ -8,23 +8,23 @@ export interface LogMessageParts {
 }
 
 /** The format of a line, detected from its first few hundred characters. */
-export interface Head {
+export interface LogLineHead {
   /** The time in fractional epoch milliseconds, or null if the line has none. */
   readonly time: number | null;
-  readonly level: Level;
+  readonly level: LogLevel;
   /** The offset at which the message starts, after the format's prefix. */
   readonly from: number;
   /** Parses the message of the whole line. */
-  readonly words: (text: string, head: Head) => LogMessageParts;
+  readonly words: (text: string, head: LogLineHead) => LogMessageParts;
 }
 
 /** JSON, Go (`%q`) and logfmt all write strings between double quotes, with backslash escapes. */
 
-const quote = 0x22;
-const backslash = 0x5c;
+const quoteCharCode = 0x22;
+const backslashCharCode = 0x5c;
 
 /** Returns the offset after the string whose opening quote is at `at`, or -1 if it is not closed. */
-export function quotedEnd(text: string, at: number): number {
+export function findQuotedEnd(text: string, at: number): number {
   let close = text.indexOf('"', at + 1);
   while (close >= 0 && isEscaped(text, close)) close = text.indexOf('"', close + 1);
   return close < 0 ? -1 : close + 1;
@@ -32,56 +32,56 @@ export function quotedEnd(text: string, at: number): number {
 
 function isEscaped(text: string, at: number): boolean {
   let before = at;
-  while (text.charCodeAt(before - 1) === backslash) before -= 1;
+  while (text.charCodeAt(before - 1) === backslashCharCode) before -= 1;
   return (at - before) % 2 === 1;
 }
 
-export function isQuoted(text: string, at: number): boolean {
-  return text.charCodeAt(at) === quote;
+export function isQuoteAt(text: string, at: number): boolean {
+  return text.charCodeAt(at) === quoteCharCode;
 }
 
-const escapeSequence = /\\(?:u[0-9a-f]{4}|["\\/'ntrfv])/gi;
+const escapeSequencePattern = /\\(?:u[0-9a-f]{4}|["\\/'ntrfv])/gi;
 
 /** These must never reach the terminal. Decoding escapes can bring them back into a sanitised line. */
-const unsafe = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2028\u2029]/gu;
+const unsafeCharPattern = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2028\u2029]/gu;
 
 /**
  * Decodes the text between quotes. Line ends and tabs become spaces, unsafe characters (control, bidi and invisible
  * ones) stay escaped, and unknown escapes stay unchanged.
  */
-export function unescaped(inner: string): string {
+export function decodeEscapes(inner: string): string {
   if (!inner.includes('\\')) return inner;
-  return inner.replace(escapeSequence, readEscape).toWellFormed().replace(unsafe, asEscape);
+  return inner.replace(escapeSequencePattern, decodeEscape).toWellFormed().replace(unsafeCharPattern, escapeCharacter);
 }
 
-function readEscape(sequence: string): string {
+function decodeEscape(sequence: string): string {
   const letter = sequence.charAt(1);
   if (sequence.length > 2) return String.fromCharCode(Number.parseInt(sequence.slice(2), 16));
   return /[a-z]/i.test(letter) ? ' ' : letter;
 }
 
-function asEscape(character: string): string {
+function escapeCharacter(character: string): string {
   const code = character.codePointAt(0) ?? 0;
   return `\\u{${code.toString(16)}}`;
 }
 
-export function behindSpaces(text: string, from: number): number {
+export function skipSpaces(text: string, from: number): number {
   let at = from;
   while (text.charCodeAt(at) === 0x20) at += 1;
   return at;
 }
 
 /** A key-value pair of a JSON or logfmt line. The value is text[from, to), including its quotes. */
-interface Field {
+interface FieldRange {
   readonly key: string;
   readonly from: number;
   readonly to: number;
 }
 
 /** This is called for each field in order, and returns true to stop. */
-export type VisitField = (key: string, from: number, to: number) => boolean;
+export type FieldVisitor = (key: string, from: number, to: number) => boolean;
 
-export type TimeAndLevel = { readonly time: number | null; readonly level: Level };
+export type TimeAndLevel = { readonly time: number | null; readonly level: LogLevel };
 
 const timeKeys = new Set(['ts', 'time', 'timestamp', '@timestamp']);
 const levelKeys = new Set(['level', 'severity', 'lvl']);
@@ -93,68 +93,72 @@ export function isMessageKey(key: string): boolean {
   return messageKeys.has(key);
 }
 
-export function timeAndLevel(text: string, scan: (visit: VisitField) => void): TimeAndLevel {
-  const parsed: { time: number | null; level: Level } = { time: null, level: noLevel };
+export function scanTimeAndLevel(text: string, scan: (visit: FieldVisitor) => void): TimeAndLevel {
+  const parsed: { time: number | null; level: LogLevel } = { time: null, level: noLevel };
   scan((key, from, to) => {
     if (parsed.time === null && timeKeys.has(key)) parsed.time = parseTimeField(text, from, to);
-    else if (parsed.level === noLevel && levelKeys.has(key)) parsed.level = fieldLevel(text, key, from, to);
+    else if (parsed.level === noLevel && levelKeys.has(key)) parsed.level = parseLevelField(text, key, from, to);
     return parsed.time !== null && parsed.level !== noLevel;
   });
   return parsed;
 }
 
 function parseTimeField(text: string, from: number, to: number): number | null {
-  const quotes = isQuoted(text, from) ? 1 : 0;
-  const parsed = isoTimeAt(text, from + quotes);
+  const quotes = isQuoteAt(text, from) ? 1 : 0;
+  const parsed = parseIsoTime(text, from + quotes);
   if (parsed !== null && parsed.end === to - quotes) return parsed.time;
-  return quotes === 1 ? null : epochTime(text.slice(from, to));
+  return quotes === 1 ? null : parseEpochTime(text.slice(from, to));
 }
 
 /** Maps the syslog severities 0 to 7, which Talos' syslogd passes on (RFC 5424, 6.2.1). */
-const syslogLevels: readonly Level[] = [5, 5, 5, 4, 3, 2, 2, 1];
+const syslogLevels: readonly LogLevel[] = [5, 5, 5, 4, 3, 2, 2, 1];
 
-function fieldLevel(text: string, key: string, from: number, to: number): Level {
-  if (isQuoted(text, from)) return parseLogLevel(text.slice(from + 1, to - 1));
+function parseLevelField(text: string, key: string, from: number, to: number): LogLevel {
+  if (isQuoteAt(text, from)) return parseLogLevel(text.slice(from + 1, to - 1));
   // Numeric `level` values mean something different in every library.
   if (key === 'severity' && to - from === 1) return syslogLevels[text.charCodeAt(from) - 48] ?? noLevel;
   return parseLogLevel(text.slice(from, to));
 }
 
 /** Returns null if none of the fields is the message. */
-export function toMessageParts(text: string, fields: readonly Field[], head: TimeAndLevel): LogMessageParts | null {
+export function toMessageParts(
+  text: string,
+  fields: readonly FieldRange[],
+  head: TimeAndLevel,
+): LogMessageParts | null {
   const message =
     fields.find(({ key }) => key !== 'content' && isMessageKey(key)) ?? fields.find(({ key }) => isMessageKey(key));
   if (message === undefined) return null;
   const others = fields.filter((field) => field !== message);
-  return { message: valueText(text, message), rest: fieldsText(text, others, head) };
+  return { message: decodeFieldValue(text, message), rest: formatLogFields(text, others, head) };
 }
 
 /** Formats all fields but time and level as `key=value`. The caller comes last, as users rarely need it. */
-export function fieldsText(text: string, fields: readonly Field[], head: TimeAndLevel): string {
+export function formatLogFields(text: string, fields: readonly FieldRange[], head: TimeAndLevel): string {
   const { time, level } = head;
   const timeField = fields.find(
     ({ key, from, to }) => time !== null && timeKeys.has(key) && parseTimeField(text, from, to) === time,
   );
   const levelField = fields.find(
-    ({ key, from, to }) => level !== noLevel && levelKeys.has(key) && fieldLevel(text, key, from, to) === level,
+    ({ key, from, to }) => level !== noLevel && levelKeys.has(key) && parseLevelField(text, key, from, to) === level,
   );
   const others = fields.filter((field) => field !== timeField && field !== levelField);
   const [rest, callers] = [false, true].map((isCaller) => others.filter(({ key }) => (key === 'caller') === isCaller));
-  return [...(rest ?? []), ...(callers ?? [])].map((field) => fieldText(text, field)).join(' ');
+  return [...(rest ?? []), ...(callers ?? [])].map((field) => formatField(text, field)).join(' ');
 }
 
-function valueText(text: string, { from, to }: Field): string {
-  return isQuoted(text, from) ? unescaped(text.slice(from + 1, to - 1)) : text.slice(from, to);
+function decodeFieldValue(text: string, { from, to }: FieldRange): string {
+  return isQuoteAt(text, from) ? decodeEscapes(text.slice(from + 1, to - 1)) : text.slice(from, to);
 }
 
 /** A value keeps its quotes and escapes if they carry meaning. */
-function fieldText(text: string, { key, from, to }: Field): string {
-  const inner = isQuoted(text, from) ? text.slice(from + 1, to - 1) : '';
+function formatField(text: string, { key, from, to }: FieldRange): string {
+  const inner = isQuoteAt(text, from) ? text.slice(from + 1, to - 1) : '';
   return `${key}=${/^[^\s"\\=]+$/.test(inner) ? inner : text.slice(from, to)}`;
 }
 
-export function collectFields(scan: (visit: VisitField) => void): readonly Field[] {
-  const fields: Field[] = [];
+export function collectFields(scan: (visit: FieldVisitor) => void): readonly FieldRange[] {
+  const fields: FieldRange[] = [];
   scan((key, from, to) => {
     fields.push({ key, from, to });
     return false;

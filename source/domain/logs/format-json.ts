@@ -1,42 +1,42 @@
 import {
-  behindSpaces,
   collectFields,
-  fieldsText,
-  type Head,
-  isQuoted,
+  type FieldVisitor,
+  findQuotedEnd,
+  formatLogFields,
+  isQuoteAt,
+  type LogLineHead,
   type LogMessageParts,
-  quotedEnd,
+  scanTimeAndLevel,
+  skipSpaces,
   type TimeAndLevel,
-  timeAndLevel,
   toMessageParts,
-  type VisitField,
 } from './format-fields.ts';
-import { type Level, noLevel } from './level.ts';
+import { type LogLevel, noLevel } from './level.ts';
 
 /** Parses JSON lines from zap (etcd), from the kubelet if so configured, and from Talos' syslogd. */
 
 /** Returns the offset after the object at `from`, or -1 if it is broken or cut off, or the visitor stopped. */
-function scanObject(text: string, from: number, visit: VisitField): number {
-  let at = behindSpaces(text, from + 1);
+function scanObject(text: string, from: number, visit: FieldVisitor): number {
+  let at = skipSpaces(text, from + 1);
   if (text[at] === '}') return at + 1;
-  while (isQuoted(text, at)) {
-    const keyEnd = quotedEnd(text, at);
-    const colon = keyEnd < 0 ? -1 : behindSpaces(text, keyEnd);
+  while (isQuoteAt(text, at)) {
+    const keyEnd = findQuotedEnd(text, at);
+    const colon = keyEnd < 0 ? -1 : skipSpaces(text, keyEnd);
     if (text[colon] !== ':') return -1;
-    const value = behindSpaces(text, colon + 1);
-    const end = valueEnd(text, value);
+    const value = skipSpaces(text, colon + 1);
+    const end = findValueEnd(text, value);
     if (end < 0 || visit(text.slice(at + 1, keyEnd - 1), value, end)) return -1;
-    const next = behindSpaces(text, end);
+    const next = skipSpaces(text, end);
     if (text[next] === '}') return next + 1;
     if (text[next] !== ',') return -1;
-    at = behindSpaces(text, next + 1);
+    at = skipSpaces(text, next + 1);
   }
   return -1;
 }
 
-function valueEnd(text: string, from: number): number {
-  if (isQuoted(text, from)) return quotedEnd(text, from);
-  return text[from] === '{' || text[from] === '[' ? nestedEnd(text, from) : findLiteralEnd(text, from);
+function findValueEnd(text: string, from: number): number {
+  if (isQuoteAt(text, from)) return findQuotedEnd(text, from);
+  return text[from] === '{' || text[from] === '[' ? findNestedEnd(text, from) : findLiteralEnd(text, from);
 }
 
 /** Handles numbers, true, false and null. One that ends the text is rejected, because it may be cut off. */
@@ -46,13 +46,13 @@ function findLiteralEnd(text: string, from: number): number {
   return at === from || at === text.length ? -1 : at;
 }
 
-function nestedEnd(text: string, from: number): number {
+function findNestedEnd(text: string, from: number): number {
   let depth = 0;
   let at = from;
   while (at < text.length) {
     const character = text.charAt(at);
     if (character === '"') {
-      at = quotedEnd(text, at);
+      at = findQuotedEnd(text, at);
       if (at < 0) return -1;
       continue;
     }
@@ -65,9 +65,9 @@ function nestedEnd(text: string, from: number): number {
 }
 
 /** The line must start with a brace. */
-export function jsonHead(text: string): Head {
-  const parsed = timeAndLevel(text, (visit) => scanObject(text, 0, visit));
-  const level = parsed.level === noLevel ? verbosityLevel(text) : parsed.level;
+export function parseJsonHead(text: string): LogLineHead {
+  const parsed = scanTimeAndLevel(text, (visit) => scanObject(text, 0, visit));
+  const level = parsed.level === noLevel ? inferKlogLevel(text) : parsed.level;
   return { time: parsed.time, level, from: 0, words: parseJsonMessage };
 }
 
@@ -76,7 +76,7 @@ export function jsonHead(text: string): Head {
  * info line and is missing in an error
  * (https://kubernetes.io/docs/concepts/cluster-administration/system-logs/#json-log-format).
  */
-function verbosityLevel(text: string): Level {
+function inferKlogLevel(text: string): LogLevel {
   if (!/^\{"ts":\d/.test(text)) return noLevel;
   const seen = { caller: false, message: false, behind: '' };
   const end = scanObject(text, 0, (key) => {
@@ -90,13 +90,13 @@ function verbosityLevel(text: string): Level {
 }
 
 /** A broken line, or one without a message, is shown unchanged. */
-function parseJsonMessage(text: string, head: Head): LogMessageParts {
-  const { end, fields } = readObject(text, 0);
-  const isWhole = end >= 0 && behindSpaces(text, end) === text.length;
+function parseJsonMessage(text: string, head: LogLineHead): LogMessageParts {
+  const { end, fields } = readObjectFields(text, 0);
+  const isWhole = end >= 0 && skipSpaces(text, end) === text.length;
   return (isWhole ? toMessageParts(text, fields, head) : null) ?? { message: text, rest: '' };
 }
 
-function readObject(text: string, from: number) {
+function readObjectFields(text: string, from: number) {
   let end = -1;
   const fields = collectFields((visit) => {
     end = scanObject(text, from, visit);
@@ -104,22 +104,22 @@ function readObject(text: string, from: number) {
   return { end, fields };
 }
 
-const triedPlaces = 3;
+const maxObjectStartAttempts = 3;
 
-const nothingRead: TimeAndLevel = { time: null, level: noLevel };
+const noTimeOrLevel: TimeAndLevel = { time: null, level: noLevel };
 
 /**
  * Splits off the trailing object, where zap's console encoder puts the fields: `controller failed {"component":
  * "controller-runtime", …}` (controller-runtime, dns-resolve-cache; siderolabs/talos issues 6736, 8836).
  */
-export function splitFields(text: string): LogMessageParts {
+export function splitTrailingFields(text: string): LogMessageParts {
   const trimmed = text.trimEnd();
   if (!trimmed.endsWith('}')) return { message: text, rest: '' };
   let at = trimmed.indexOf(' {"');
-  for (let tried = 0; at > 0 && tried < triedPlaces; tried += 1) {
-    const { end, fields } = readObject(trimmed, at + 1);
+  for (let tried = 0; at > 0 && tried < maxObjectStartAttempts; tried += 1) {
+    const { end, fields } = readObjectFields(trimmed, at + 1);
     if (end === trimmed.length) {
-      return { message: trimmed.slice(0, at).trimEnd(), rest: fieldsText(trimmed, fields, nothingRead) };
+      return { message: trimmed.slice(0, at).trimEnd(), rest: formatLogFields(trimmed, fields, noTimeOrLevel) };
     }
     at = trimmed.indexOf(' {"', at + 1);
   }

@@ -1,37 +1,37 @@
 import {
-  behindSpaces,
   collectFields,
-  fieldsText,
-  type Head,
+  type FieldVisitor,
+  findQuotedEnd,
+  formatLogFields,
   isMessageKey,
-  isQuoted,
+  isQuoteAt,
+  type LogLineHead,
   type LogMessageParts,
-  quotedEnd,
-  timeAndLevel,
+  scanTimeAndLevel,
+  skipSpaces,
   toMessageParts,
-  type VisitField,
 } from './format-fields.ts';
 import { noLevel } from './level.ts';
 
 /** Parses lines like `time="…" level=info msg="…" key=value`, from containerd and its CRI plugin (logrus). */
 
 /** Returns the offset after the last pair, or that of the first text that is not a pair. */
-function scanPairs(text: string, visit: VisitField): number {
+function scanPairs(text: string, visit: FieldVisitor): number {
   let at = 0;
   while (at < text.length) {
-    const equals = keyEnd(text, at);
+    const equals = findKeyEnd(text, at);
     if (equals < 0) return at;
-    const end = valueEnd(text, equals + 1);
+    const end = findValueEnd(text, equals + 1);
     if (end < 0) return at;
     const isEnough = visit(text.slice(at, equals), equals + 1, end);
-    at = behindSpaces(text, end);
+    at = skipSpaces(text, end);
     if (isEnough) return at;
   }
   return text.length;
 }
 
 /** Returns the offset of the `=` after the key at `from`, or -1 if there is no key. */
-function keyEnd(text: string, from: number): number {
+function findKeyEnd(text: string, from: number): number {
   let at = from;
   while (isKeyCharacter(text.charCodeAt(at))) at += 1;
   return at > from && text[at] === '=' ? at : -1;
@@ -43,9 +43,9 @@ function isKeyCharacter(code: number): boolean {
   return (lower >= 0x61 && lower <= 0x7a) || (code >= 0x2d && code <= 0x39) || code === 0x40 || code === 0x5f;
 }
 
-function valueEnd(text: string, from: number): number {
-  if (isQuoted(text, from)) {
-    const end = quotedEnd(text, from);
+function findValueEnd(text: string, from: number): number {
+  if (isQuoteAt(text, from)) {
+    const end = findQuotedEnd(text, from);
     return end === text.length || text[end] === ' ' ? end : -1;
   }
   const space = text.indexOf(' ', from);
@@ -53,10 +53,10 @@ function valueEnd(text: string, from: number): number {
 }
 
 /** Returns null if the line does not start with pairs, or if none of the keys is known. */
-export function logfmtHead(text: string): Head | null {
-  if (keyEnd(text, 0) < 0) return null;
+export function parseLogfmtHead(text: string): LogLineHead | null {
+  if (findKeyEnd(text, 0) < 0) return null;
   let hasMessage = false;
-  const { time, level } = timeAndLevel(text, (visit) =>
+  const { time, level } = scanTimeAndLevel(text, (visit) =>
     scanPairs(text, (key, from, to) => {
       hasMessage ||= isMessageKey(key);
       return visit(key, from, to);
@@ -67,7 +67,7 @@ export function logfmtHead(text: string): Head | null {
 }
 
 /** If no pair holds the message, the text after the pairs is the message. */
-function parseLogfmtMessage(text: string, head: Head): LogMessageParts {
+function parseLogfmtMessage(text: string, head: LogLineHead): LogMessageParts {
   let end = 0;
   const fields = collectFields((visit) => {
     end = scanPairs(text, visit);
@@ -75,7 +75,7 @@ function parseLogfmtMessage(text: string, head: Head): LogMessageParts {
   const tail = text.slice(end);
   const parts = toMessageParts(text, fields, head);
   if (parts === null) {
-    return tail === '' ? { message: text, rest: '' } : { message: tail, rest: fieldsText(text, fields, head) };
+    return tail === '' ? { message: text, rest: '' } : { message: tail, rest: formatLogFields(text, fields, head) };
   }
   return { message: parts.message, rest: [parts.rest, tail].filter((part) => part !== '').join(' ') };
 }

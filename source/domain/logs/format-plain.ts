@@ -1,17 +1,17 @@
-import { behindSpaces, type Head, type LogMessageParts } from './format-fields.ts';
-import { splitFields } from './format-json.ts';
-import { goTimeAt, isoTimeAt, type TimeAt } from './format-time.ts';
-import { type Level, noLevel, parseLogLevel } from './level.ts';
+import { type LogLineHead, type LogMessageParts, skipSpaces } from './format-fields.ts';
+import { splitTrailingFields } from './format-json.ts';
+import { type ParsedTime, parseGoLogTime, parseIsoTime } from './format-time.ts';
+import { type LogLevel, noLevel, parseLogLevel } from './level.ts';
 
 /**
  * Parses text with an optional leading time and level. This covers Go's log package (machined, apid, trustd), zap's
  * console encoder (controller-runtime, dns-resolve-cache), CoreDNS, events and anything else.
  */
 
-export function plainHead(head: string): Head {
-  const time = leadingTime(head);
+export function parsePlainHead(head: string): LogLineHead {
+  const time = parseLeadingTime(head);
   const at = time === null ? 0 : time.end;
-  const word = leadingLevel(head, at);
+  const word = parseLeadingLevel(head, at);
   return {
     time: time === null ? null : time.time,
     level: word === null ? noLevel : word.level,
@@ -20,32 +20,33 @@ export function plainHead(head: string): Head {
   };
 }
 
-const talos = '[talos] ';
+const talosPrefix = '[talos] ';
 
 /**
  * The time may be in brackets. In a container, machined writes `[talos] 2024/12/09 14:47:33 …` (siderolabs/talos issue
  * 9902).
  */
-function leadingTime(text: string): TimeAt | null {
+function parseLeadingTime(text: string): ParsedTime | null {
   const isBracketed = text.charCodeAt(0) === 0x5b;
-  if (isBracketed && text.startsWith(talos)) return behind(text, goTimeAt(text, talos.length), 0);
+  if (isBracketed && text.startsWith(talosPrefix))
+    return skipTimeSuffix(text, parseGoLogTime(text, talosPrefix.length), 0);
   const from = isBracketed ? 1 : 0;
-  const parsed = isoTimeAt(text, from) ?? goTimeAt(text, from);
-  if (parsed === null || !isBracketed) return behind(text, parsed, 0);
-  return text[parsed.end] === ']' ? behind(text, parsed, 1) : null;
+  const parsed = parseIsoTime(text, from) ?? parseGoLogTime(text, from);
+  if (parsed === null || !isBracketed) return skipTimeSuffix(text, parsed, 0);
+  return text[parsed.end] === ']' ? skipTimeSuffix(text, parsed, 1) : null;
 }
 
 /** Moves `end` past any bracket, colon and spaces that follow the time. */
-function behind(text: string, parsed: TimeAt | null, bracket: number): TimeAt | null {
+function skipTimeSuffix(text: string, parsed: ParsedTime | null, bracket: number): ParsedTime | null {
   if (parsed === null) return null;
   const end = parsed.end + bracket;
-  return { time: parsed.time, end: behindSpaces(text, text[end] === ':' ? end + 1 : end) };
+  return { time: parsed.time, end: skipSpaces(text, text[end] === ':' ? end + 1 : end) };
 }
 
 const maxLevelNameLength = 12;
 
 /** Accepts `[info]` and `error:` in any case, but a bare `INFO` only in capitals, as "info" may start a sentence. */
-function leadingLevel(text: string, at: number): { readonly level: Level; readonly end: number } | null {
+function parseLeadingLevel(text: string, at: number): { readonly level: LogLevel; readonly end: number } | null {
   const isBracketed = text.charCodeAt(at) === 0x5b;
   const from = isBracketed ? at + 1 : at;
   const to = findWordEnd(text, from);
@@ -53,12 +54,12 @@ function leadingLevel(text: string, at: number): { readonly level: Level; readon
   const level = parseLogLevel(text.slice(from, to));
   if (level === noLevel) return null;
   if (isBracketed) {
-    return text[to] === ']' ? { level, end: behindSpaces(text, to + (text[to + 1] === ':' ? 2 : 1)) } : null;
+    return text[to] === ']' ? { level, end: skipSpaces(text, to + (text[to + 1] === ':' ? 2 : 1)) } : null;
   }
   const end = text[to] === ':' ? to + 1 : to;
   if (end < text.length && text[end] !== ' ') return null;
   const isPlain = end === to && text.slice(from, to) !== text.slice(from, to).toUpperCase();
-  return isPlain ? null : { level, end: behindSpaces(text, end) };
+  return isPlain ? null : { level, end: skipSpaces(text, end) };
 }
 
 function findWordEnd(text: string, from: number): number {
@@ -71,17 +72,17 @@ function isLetter(code: number): boolean {
   return (code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a;
 }
 
-function parsePlainMessage(text: string, { from }: Head): LogMessageParts {
+function parsePlainMessage(text: string, { from }: LogLineHead): LogMessageParts {
   const body = text.slice(from);
   const at = body.endsWith(')') ? body.lastIndexOf(' (:authority=') : -1;
   // A request's line ends with its headers: `OK […] 3ms unary Success (:authority=…;runtime=Talos)`.
-  return at < 0 ? splitFields(body) : { message: body.slice(0, at), rest: body.slice(at + 2, -1) };
+  return at < 0 ? splitTrailingFields(body) : { message: body.slice(0, at), rest: body.slice(at + 2, -1) };
 }
 
 /** The format is the same in all Talos versions (pkg/grpc/middleware/log/log.go). */
-const served = /\bOK \[\/[\w.]+\/\w+\] \S+ \w+ Success\b/;
+const servedRequestPattern = /\bOK \[\/[\w.]+\/\w+\] \S+ \w+ Success\b/;
 
 /** Returns true if the line logs a Talos API request that was served without an error. */
 export function isServedRequest(text: string): boolean {
-  return text.includes('[/') && served.test(text);
+  return text.includes('[/') && servedRequestPattern.test(text);
 }

@@ -1,30 +1,30 @@
-import { type Head, isQuoted, type LogMessageParts, quotedEnd, unescaped } from './format-fields.ts';
-import { splitFields } from './format-json.ts';
-import { epochTime, isoTimeAt, klogTimeAt, type TimeAt } from './format-time.ts';
-import { type Level, noLevel, parseLogLevel } from './level.ts';
+import { decodeEscapes, findQuotedEnd, isQuoteAt, type LogLineHead, type LogMessageParts } from './format-fields.ts';
+import { splitTrailingFields } from './format-json.ts';
+import { type ParsedTime, parseEpochTime, parseIsoTime, parseKlogTime } from './format-time.ts';
+import { type LogLevel, noLevel, parseLogLevel } from './level.ts';
 
 /* Parses the log formats of auditd, the container runtime, klog and the kernel. */
 
 /** Since 1.9, Talos' auditd (internal/app/auditd) writes `type=AVC msg=audit(1731405600.123:456): avc: …`. */
 
-const auditMark = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\): */;
+const auditPrefixPattern = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\): */;
 
-export function auditHead(head: string): Head | null {
-  const match = auditMark.exec(head);
+export function parseAuditHead(head: string): LogLineHead | null {
+  const match = auditPrefixPattern.exec(head);
   if (match === null) return null;
-  return { time: epochTime(match[2] ?? ''), level: noLevel, from: match[0].length, words: parseAuditMessage };
+  return { time: parseEpochTime(match[2] ?? ''), level: noLevel, from: match[0].length, words: parseAuditMessage };
 }
 
-function parseAuditMessage(text: string, { from }: Head): LogMessageParts {
-  return { message: text.slice(from), rest: auditMark.exec(text)?.[1] ?? '' };
+function parseAuditMessage(text: string, { from }: LogLineHead): LogMessageParts {
+  return { message: text.slice(from), rest: auditPrefixPattern.exec(text)?.[1] ?? '' };
 }
 
 /**
  * Parses the runtime's prefix `2021-03-09T17:55:09.868829164Z stderr F ` (F for a full line, P for a partial one),
  * which appears because `talosctl logs -k` prints the raw files. Returns null for other lines.
  */
-export function criPrefix(text: string): TimeAt | null {
-  const match = isoTimeAt(text, 0);
+export function parseCriPrefix(text: string): ParsedTime | null {
+  const match = parseIsoTime(text, 0);
   if (match === null) return null;
   const stream = text.slice(match.end, match.end + 8);
   if (stream !== ' stdout ' && stream !== ' stderr ') return null;
@@ -36,24 +36,24 @@ export function criPrefix(text: string): TimeAt | null {
 
 /** The kubelet and most Kubernetes components write `I1123 04:58:23.977616    2089 file.go:163] msg`. */
 
-const klogHeader = /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{1,9} {1,10}\d{1,10} ([^\s\]]{1,200})\] ?/;
+const klogHeaderPattern = /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{1,9} {1,10}\d{1,10} ([^\s\]]{1,200})\] ?/;
 
-const levels: Readonly<Record<string, Level>> = { I: 2, W: 3, E: 4, F: 5 };
+const levelByKlogLetter: Readonly<Record<string, LogLevel>> = { I: 2, W: 3, E: 4, F: 5 };
 
-export function klogHead(head: string, near: number): Head | null {
-  const match = klogHeader.exec(head);
+export function parseKlogHead(head: string, near: number): LogLineHead | null {
+  const match = klogHeaderPattern.exec(head);
   if (match === null) return null;
-  const level = levels[head.charAt(0)] ?? noLevel;
-  return { time: klogTimeAt(head, 1, near), level, from: match[0].length, words: parseKlogMessage };
+  const level = levelByKlogLetter[head.charAt(0)] ?? noLevel;
+  return { time: parseKlogTime(head, 1, near), level, from: match[0].length, words: parseKlogMessage };
 }
 
 /** A structured message is `"text" key="value" …`. */
-function parseKlogMessage(text: string, { from }: Head): LogMessageParts {
-  const caller = klogHeader.exec(text)?.[1] ?? '';
-  const end = isQuoted(text, from) ? quotedEnd(text, from) : -1;
+function parseKlogMessage(text: string, { from }: LogLineHead): LogMessageParts {
+  const caller = klogHeaderPattern.exec(text)?.[1] ?? '';
+  const end = isQuoteAt(text, from) ? findQuotedEnd(text, from) : -1;
   if (end < 0 || (end < text.length && text[end] !== ' ')) return { message: text.slice(from), rest: caller };
   return {
-    message: unescaped(text.slice(from + 1, end - 1)),
+    message: decodeEscapes(text.slice(from + 1, end - 1)),
     rest: `${text.slice(end + 1).trimEnd()} ${caller}`.trimStart(),
   };
 }
@@ -63,28 +63,28 @@ function parseKlogMessage(text: string, { from }: Head): LogMessageParts {
  * (Talos guide "Logging", siderolabs/talos pull request 12291). Lines from machined have the facility "user".
  */
 
-const header = /^([a-z]{3,8}[0-7]?): {1,8}([a-z]{3,7}): \[/;
+const kernelHeaderPattern = /^([a-z]{3,8}[0-7]?): {1,8}([a-z]{3,7}): \[/;
 
-const facilities = new Set(
+const syslogFacilities = new Set(
   'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp local0 local1 local2 local3 local4 local5 local6 local7'.split(
     ' ',
   ),
 );
 
-export function kernelHead(head: string): Head | null {
-  const match = header.exec(head);
-  if (match === null || !facilities.has(match[1] ?? '')) return null;
+export function parseKernelHead(head: string): LogLineHead | null {
+  const match = kernelHeaderPattern.exec(head);
+  if (match === null || !syslogFacilities.has(match[1] ?? '')) return null;
   const level = parseLogLevel(match[2] ?? '');
-  const time = isoTimeAt(head, match[0].length);
+  const time = parseIsoTime(head, match[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);
   return { time: time.time, level, from, words: parseKernelMessage };
 }
 
 /** The kernel writes a backslash in a message as `\x5c` (Documentation/ABI/testing/dev-kmsg). */
-function parseKernelMessage(text: string, { from }: Head): LogMessageParts {
+function parseKernelMessage(text: string, { from }: LogLineHead): LogMessageParts {
   const facility = text.slice(0, text.indexOf(':'));
-  const { message, rest } = splitFields(text.slice(from).replaceAll('\\x5c', '\\'));
+  const { message, rest } = splitTrailingFields(text.slice(from).replaceAll('\\x5c', '\\'));
   const parts = [facility === 'kern' ? '' : facility, rest];
   return { message, rest: parts.filter((part) => part !== '').join(' ') };
 }

@@ -6,35 +6,35 @@ import { hourMs, minuteMs, secondMs } from '../duration.ts';
  */
 
 /** A time that was found in a text, in fractional epoch milliseconds. */
-export interface TimeAt {
+export interface ParsedTime {
   readonly time: number;
   /** The offset just after the time. */
   readonly end: number;
 }
 
 /** A year outside this range is assumed to be a number that only looks like a time. */
-const firstYear = 1970;
-const lastYear = 2200;
-const latest = Date.UTC(lastYear + 1, 0, 1);
+const minYear = 1970;
+const maxYear = 2200;
+const maxTimeMs = Date.UTC(maxYear + 1, 0, 1);
 
 /** Returns NaN if there is no digit at the offset, so that every comparison fails. */
-function digit(text: string, at: number): number {
+function readDigit(text: string, at: number): number {
   const value = text.charCodeAt(at) - 48;
   return value >= 0 && value <= 9 ? value : Number.NaN;
 }
 
-function twoDigits(text: string, at: number): number {
-  return 10 * digit(text, at) + digit(text, at + 1);
+function readTwoDigits(text: string, at: number): number {
+  return 10 * readDigit(text, at) + readDigit(text, at + 1);
 }
 
-function daysIn(year: number, month: number): number {
+function getDaysInMonth(year: number, month: number): number {
   if (month !== 2) return month === 4 || month === 6 || month === 9 || month === 11 ? 30 : 31;
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return isLeap ? 29 : 28;
 }
 
 /** Returns epoch milliseconds, or null if the time does not exist or a part is NaN. Months count from 1. */
-export function utcTime(
+export function toUtcTime(
   year: number,
   month: number,
   day: number,
@@ -42,21 +42,21 @@ export function utcTime(
   minutes: number,
   seconds: number,
 ): number | null {
-  const isDay = year >= firstYear && year <= lastYear && month >= 1 && month <= 12;
-  if (!isDay || !(day >= 1 && day <= daysIn(year, month))) return null;
+  const isDay = year >= minYear && year <= maxYear && month >= 1 && month <= 12;
+  if (!isDay || !(day >= 1 && day <= getDaysInMonth(year, month))) return null;
   // A leap second has the number 60.
   if (!(hours <= 23 && minutes <= 59 && seconds <= 60)) return null;
   return Date.UTC(year, month - 1, day, hours, minutes, seconds);
 }
 
 /** Adds an optional fraction of a second at `at`, such as `.670166897` or `,123`, to `time`. */
-function withFraction(text: string, at: number, time: number): TimeAt {
+function withFraction(text: string, at: number, time: number): ParsedTime {
   const mark = text.charCodeAt(at);
   if (mark !== 0x2e && mark !== 0x2c) return { time, end: at };
   let end = at + 1;
   let value = 0;
   let scale = secondMs;
-  for (let next = digit(text, end); next >= 0; next = digit(text, end)) {
+  for (let next = readDigit(text, end); next >= 0; next = readDigit(text, end)) {
     end += 1;
     if (end - at > 10) continue;
     value = 10 * value + next;
@@ -66,49 +66,49 @@ function withFraction(text: string, at: number, time: number): TimeAt {
 }
 
 /** Parses `2026-11-23?04:58:06.123` without a zone. `dash` is the character code of the date separator. */
-function parseDateTime(text: string, at: number, dash: number): TimeAt | null {
+function parseDateTime(text: string, at: number, dash: number): ParsedTime | null {
   if (text.charCodeAt(at + 4) !== dash || text.charCodeAt(at + 7) !== dash) return null;
   if (text.charCodeAt(at + 13) !== 0x3a || text.charCodeAt(at + 16) !== 0x3a) return null;
-  const year = 100 * twoDigits(text, at) + twoDigits(text, at + 2);
-  const hours = twoDigits(text, at + 11);
-  const minutes = twoDigits(text, at + 14);
-  const seconds = twoDigits(text, at + 17);
-  const time = utcTime(year, twoDigits(text, at + 5), twoDigits(text, at + 8), hours, minutes, seconds);
+  const year = 100 * readTwoDigits(text, at) + readTwoDigits(text, at + 2);
+  const hours = readTwoDigits(text, at + 11);
+  const minutes = readTwoDigits(text, at + 14);
+  const seconds = readTwoDigits(text, at + 17);
+  const time = toUtcTime(year, readTwoDigits(text, at + 5), readTwoDigits(text, at + 8), hours, minutes, seconds);
   return time === null ? null : withFraction(text, at + 19, time);
 }
 
 /** This is used to reject a time that ends in the middle of a word. */
 function isAlphanumericAt(text: string, at: number): boolean {
   const code = text.charCodeAt(at) | 0x20;
-  return digit(text, at) >= 0 || (code >= 0x61 && code <= 0x7a);
+  return readDigit(text, at) >= 0 || (code >= 0x61 && code <= 0x7a);
 }
 
 /** Converts `time` to UTC using the zone that follows it: `Z`, ` UTC`, `+02:00`, `-0700` or none. */
-function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
+function withZone(text: string, { time, end: at }: ParsedTime): ParsedTime | null {
   const mark = text.charCodeAt(at);
   if (mark === 0x5a || mark === 0x7a) return { time, end: at + 1 };
   if (mark === 0x20 && text.startsWith(' UTC', at)) return { time, end: at + 4 };
-  const hours = twoDigits(text, at + 1);
+  const hours = readTwoDigits(text, at + 1);
   if ((mark !== 0x2b && mark !== 0x2d) || Number.isNaN(hours)) return { time, end: at };
   const colon = text.charCodeAt(at + 3) === 0x3a ? 1 : 0;
-  const minutes = twoDigits(text, at + 3 + colon);
+  const minutes = readTwoDigits(text, at + 3 + colon);
   if (!(hours <= 23 && minutes <= 59)) return null;
   const offset = hours * hourMs + minutes * minuteMs;
   return { time: mark === 0x2b ? time - offset : time + offset, end: at + 5 + colon };
 }
 
 /** Parses RFC 3339, also with a space for `T`, a decimal comma, no colon in the zone, or no zone. */
-export function isoTimeAt(text: string, at: number): TimeAt | null {
+export function parseIsoTime(text: string, at: number): ParsedTime | null {
   const between = text.charCodeAt(at + 10);
   if (between !== 0x54 && between !== 0x20 && between !== 0x74) return null;
   const parsed = parseDateTime(text, at, 0x2d);
   const zoned = parsed === null ? null : withZone(text, parsed);
   if (zoned === null || isAlphanumericAt(text, zoned.end)) return null;
-  return zoned.time >= 0 && zoned.time < latest ? zoned : null;
+  return zoned.time >= 0 && zoned.time < maxTimeMs ? zoned : null;
 }
 
 /** Parses `2026/11/23 04:57:51.362653`, as written by Go's log package. The fraction is optional. */
-export function goTimeAt(text: string, at: number): TimeAt | null {
+export function parseGoLogTime(text: string, at: number): ParsedTime | null {
   if (text.charCodeAt(at + 10) !== 0x20) return null;
   const parsed = parseDateTime(text, at, 0x2f);
   return parsed === null || isAlphanumericAt(text, parsed.end) ? null : parsed;
@@ -117,21 +117,21 @@ export function goTimeAt(text: string, at: number): TimeAt | null {
 const numberPattern = /^\d{1,16}(?:\.\d{1,12})?(?:e\+?\d{1,2})?$/i;
 
 /** Parses epoch seconds or milliseconds, which are told apart by their size. */
-export function epochTime(number: string): number | null {
+export function parseEpochTime(number: string): number | null {
   if (!numberPattern.test(number)) return null;
   const value = Number(number);
-  if (value * secondMs < latest) return value * secondMs;
-  return value < latest ? value : null;
+  if (value * secondMs < maxTimeMs) return value * secondMs;
+  return value < maxTimeMs ? value : null;
 }
 
 /** Parses `1123 04:58:23.977616`, using the year that puts it closest to `near` (epoch milliseconds). */
-export function klogTimeAt(text: string, at: number, near: number): number | null {
+export function parseKlogTime(text: string, at: number, near: number): number | null {
   const nearYear = new Date(near).getUTCFullYear();
   let nearest: number | null = null;
   for (const year of [nearYear, nearYear - 1, nearYear + 1]) {
-    const [month, day] = [twoDigits(text, at), twoDigits(text, at + 2)];
-    const [hours, minutes] = [twoDigits(text, at + 5), twoDigits(text, at + 8)];
-    const time = utcTime(year, month, day, hours, minutes, twoDigits(text, at + 11));
+    const [month, day] = [readTwoDigits(text, at), readTwoDigits(text, at + 2)];
+    const [hours, minutes] = [readTwoDigits(text, at + 5), readTwoDigits(text, at + 8)];
+    const time = toUtcTime(year, month, day, hours, minutes, readTwoDigits(text, at + 11));
     if (time === null) continue;
     // Most lines are this recent, and then no other year can be closer.
     if (Math.abs(time - near) < 4000 * hourMs) return withFraction(text, at + 13, time).time;

@@ -1,7 +1,7 @@
-import { type LogChunk, markLevel } from './chunk.ts';
-import type { LineTest } from './filter.ts';
-import type { Lane } from './order.ts';
-import { chunkIndex, firstIndex, type LogRing } from './ring.ts';
+import { type LogChunk, markLevelCode } from './chunk.ts';
+import type { CompiledLogFilter } from './filter.ts';
+import type { RingLineSet } from './order.ts';
+import { binarySearchFirst, findChunkIndex, type LogRing } from './ring.ts';
 import { scanLines } from './scan.ts';
 
 /** The matching lines in the part of a chunk that has been scanned. */
@@ -20,21 +20,21 @@ interface ChunkHits {
 }
 
 /** Scanning this many bytes takes well under a millisecond for most filters. */
-const stepBytes = 8 * 1024;
+const scanStepBytes = 8 * 1024;
 
 function createChunkHits(chunk: LogChunk): ChunkHits {
   const end = chunk.first + chunk.count;
   return { chunk, base: chunk.first, from: end, to: end, members: new Uint32Array(0), size: 0, count: 0 };
 }
 
-function isComplete({ chunk, from, to }: ChunkHits): boolean {
+function isFullyScanned({ chunk, from, to }: ChunkHits): boolean {
   return from <= chunk.first && to >= chunk.first + chunk.count;
 }
 
-function trim(hits: ChunkHits): void {
+function trimDroppedHits(hits: ChunkHits): void {
   const { first } = hits.chunk;
   if (first <= hits.from) return;
-  const gone = memberFrom(hits, first);
+  const gone = findMemberIndex(hits, first);
   hits.members = hits.members.slice(gone, hits.size);
   hits.size -= gone;
   hits.count = hits.members.reduce((sum, member) => sum + 1 - (member & 1), 0);
@@ -43,19 +43,19 @@ function trim(hits: ChunkHits): void {
 }
 
 /** Scans new lines first, then older ones, and returns the number of matches at or after line `since`. */
-function scanNextStep(hits: ChunkHits, test: LineTest, withMarks: boolean, since: number): number {
+function scanNextStep(hits: ChunkHits, test: CompiledLogFilter, withMarks: boolean, since: number): number {
   const { chunk, from, to } = hits;
-  const isBehind = to < chunk.first + chunk.count;
-  const start = isBehind ? to - chunk.first : stepStart(chunk, from - chunk.first);
-  const end = isBehind ? stepEnd(chunk, start) : from - chunk.first;
+  const hasNewLines = to < chunk.first + chunk.count;
+  const start = hasNewLines ? to - chunk.first : findStepStart(chunk, from - chunk.first);
+  const end = hasNewLines ? findStepEnd(chunk, start) : from - chunk.first;
   const offset = chunk.first - hits.base;
   const found: number[] = [];
   scanLines(test, chunk, start, end, (line) => found.push((line + offset) * 2));
   hits.count += found.length;
   const fresh = found.reduce((sum, member) => sum + (member / 2 + hits.base >= since ? 1 : 0), 0);
   const members = withMarks ? withChunkMarks(chunk, start, end, offset, found) : found;
-  if (isBehind) {
-    append(hits, members);
+  if (hasNewLines) {
+    appendMembers(hits, members);
     hits.to = chunk.first + end;
   } else {
     const all = new Uint32Array(members.length + hits.size);
@@ -69,13 +69,13 @@ function scanNextStep(hits: ChunkHits, test: LineTest, withMarks: boolean, since
 }
 
 /** Returns the index of the first member at or after a line. */
-function memberFrom({ members, size, base }: ChunkHits, line: number): number {
-  const wanted = (line - base) * 2;
-  return firstIndex(0, size, (index) => (members[index] as number) >= wanted);
+function findMemberIndex({ members, size, base }: ChunkHits, line: number): number {
+  const target = (line - base) * 2;
+  return binarySearchFirst(0, size, (index) => (members[index] as number) >= target);
 }
 
 /** Returns null if the index is out of range. */
-function memberLine({ members, size, base }: ChunkHits, index: number): number | null {
+function getMemberLine({ members, size, base }: ChunkHits, index: number): number | null {
   return index >= 0 && index < size ? ((members[index] as number) >>> 1) + base : null;
 }
 
@@ -86,16 +86,16 @@ function withChunkMarks(
   offset: number,
   found: readonly number[],
 ): readonly number[] {
-  let mark = chunk.levels.indexOf(markLevel, start);
+  let mark = chunk.levels.indexOf(markLevelCode, start);
   if (mark < 0 || mark >= end) return found;
   const marks: number[] = [];
-  for (; mark >= 0 && mark < end; mark = chunk.levels.indexOf(markLevel, mark + 1)) {
+  for (; mark >= 0 && mark < end; mark = chunk.levels.indexOf(markLevelCode, mark + 1)) {
     marks.push((mark + offset) * 2 + 1);
   }
   return [...found, ...marks].sort((a, b) => a - b);
 }
 
-function append(hits: ChunkHits, members: readonly number[]): void {
+function appendMembers(hits: ChunkHits, members: readonly number[]): void {
   const size = hits.size + members.length;
   if (size > hits.members.length) {
     const grown = new Uint32Array(Math.max(size, hits.members.length * 2));
@@ -106,18 +106,18 @@ function append(hits: ChunkHits, members: readonly number[]): void {
   hits.size = size;
 }
 
-function stepEnd({ starts, count }: LogChunk, start: number): number {
-  const limit = (starts[start] as number) + stepBytes;
-  return firstIndex(start + 1, count, (line) => (starts[line] as number) >= limit);
+function findStepEnd({ starts, count }: LogChunk, start: number): number {
+  const limit = (starts[start] as number) + scanStepBytes;
+  return binarySearchFirst(start + 1, count, (line) => (starts[line] as number) >= limit);
 }
 
-function stepStart({ starts, count, used }: LogChunk, end: number): number {
-  const limit = (end < count ? (starts[end] as number) : used) - stepBytes;
-  return firstIndex(0, end - 1, (line) => (starts[line] as number) >= limit);
+function findStepStart({ starts, count, used }: LogChunk, end: number): number {
+  const limit = (end < count ? (starts[end] as number) : used) - scanStepBytes;
+  return binarySearchFirst(0, end - 1, (line) => (starts[line] as number) >= limit);
 }
 
 /** The matching lines in the part of a ring that has been scanned. */
-export interface RingHits extends Lane {
+export interface RingHits extends RingLineSet {
   /** The number of matches, excluding marks. */
   readonly count: number;
   /** The number of lines that were scanned and are still retained, including marks. */
@@ -131,7 +131,7 @@ export interface RingHits extends Lane {
 }
 
 /** Lines before line `since` do not count as new. */
-export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean, since: number): RingHits {
+export function createRingHits(ring: LogRing, test: CompiledLogFilter, withMarks: boolean, since: number): RingHits {
   const { chunks } = ring;
   /** There is one entry per chunk. */
   let all: ChunkHits[] = [];
@@ -144,26 +144,26 @@ export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean
     const gone = chunks.length === 0 ? all.length : all.findIndex(({ chunk }) => chunk === chunks[0]);
     const left = gone < 0 ? all.length : gone;
     if (left > 0) {
-      for (const hits of all.slice(0, left)) settle(hits, -1);
+      for (const hits of all.slice(0, left)) adjustCounts(hits, -1);
       all = all.slice(left);
     }
     const [oldest] = all;
     if (oldest !== undefined && oldest.chunk.first > oldest.from) {
-      settle(oldest, -1);
-      trim(oldest);
-      settle(oldest, 1);
+      adjustCounts(oldest, -1);
+      trimDroppedHits(oldest);
+      adjustCounts(oldest, 1);
     }
     for (const chunk of chunks.slice(all.length)) all.push(createChunkHits(chunk));
     newest = all.length - 1;
   }
 
-  function settle(hits: ChunkHits, sign: 1 | -1): void {
+  function adjustCounts(hits: ChunkHits, sign: 1 | -1): void {
     count += sign * hits.count;
     looked += sign * (hits.to - hits.from);
   }
 
   function next(): ChunkHits | undefined {
-    while (newest >= 0 && isComplete(all[newest] as ChunkHits)) newest--;
+    while (newest >= 0 && isFullyScanned(all[newest] as ChunkHits)) newest--;
     return all[newest];
   }
 
@@ -186,23 +186,23 @@ export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean
     scanMore: () => {
       const hits = next();
       if (hits === undefined) return 0;
-      settle(hits, -1);
+      adjustCounts(hits, -1);
       const fresh = scanNextStep(hits, test, withMarks, since);
-      settle(hits, 1);
+      adjustCounts(hits, 1);
       return fresh;
     },
     atOrAfter: (line) => {
-      for (let index = Math.max(0, chunkIndex(chunks, line)); index < all.length; index++) {
+      for (let index = Math.max(0, findChunkIndex(chunks, line)); index < all.length; index++) {
         const hits = all[index] as ChunkHits;
-        const found = memberLine(hits, memberFrom(hits, line));
+        const found = getMemberLine(hits, findMemberIndex(hits, line));
         if (found !== null) return found;
       }
       return null;
     },
     atOrBefore: (line) => {
-      for (let index = chunkIndex(chunks, line); index >= 0; index--) {
+      for (let index = findChunkIndex(chunks, line); index >= 0; index--) {
         const hits = all[index] as ChunkHits;
-        const found = memberLine(hits, memberFrom(hits, line + 1) - 1);
+        const found = getMemberLine(hits, findMemberIndex(hits, line + 1) - 1);
         if (found !== null) return found;
       }
       return null;

@@ -1,14 +1,14 @@
 /** A higher level is more severe. 0 means that the line has no level. */
-export type Level = 0 | 1 | 2 | 3 | 4 | 5;
+export type LogLevel = 0 | 1 | 2 | 3 | 4 | 5;
 
-export const noLevel: Level = 0;
+export const noLevel: LogLevel = 0;
 
 /** The letters are those of klog, plus D for debug, which klog does not have. */
 export const levelLetters = [' ', 'D', 'I', 'W', 'E', 'F'] as const;
 
 export const levelNames = ['none', 'debug', 'info', 'warning', 'error', 'fatal'] as const;
 
-const levelByKeyword: Readonly<Record<string, Level>> = {
+const levelByKeyword: Readonly<Record<string, LogLevel>> = {
   trace: 1,
   trce: 1,
   debug: 1,
@@ -32,7 +32,7 @@ const levelByKeyword: Readonly<Record<string, Level>> = {
 };
 
 /** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
-export function parseLogLevel(word: string): Level {
+export function parseLogLevel(word: string): LogLevel {
   const lower = word.toLowerCase();
   return Object.hasOwn(levelByKeyword, lower) ? (levelByKeyword[lower] ?? noLevel) : noLevel;
 }

@@ -1,8 +1,8 @@
 /** Matches one escape, inside or outside a character class. */
-const escapes = /\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|[pP]\{[^}]*\}|c[a-z]|k<|.)/gisu;
+const escapePattern = /\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|[pP]\{[^}]*\}|c[a-z]|k<|.)/gisu;
 
 /** These escapes come from grep, Perl or Go. JavaScript would search for the plain letters and find nothing. */
-const foreign: readonly (readonly [RegExp, (text: string) => string])[] = [
+const unsupportedEscapes: readonly (readonly [RegExp, (text: string) => string])[] = [
   [/^\\p/iu, (text) => `Unicode classes such as ${text} are not supported; list the letters, e.g. [a-zà-ÿ]`],
   [/^\\[<>]$/u, (text) => `${text} is not supported; use \\b for the start or end of a word`],
   [/^\\[xu]$/u, (text) => `invalid regular expression: ${text} needs a character code, e.g. \\x41`],
@@ -11,28 +11,28 @@ const foreign: readonly (readonly [RegExp, (text: string) => string])[] = [
 ];
 
 /** These one-letter escapes mean the same in JavaScript. */
-const known = /^\\[bBdDsSwWfnrtv]$/u;
+const supportedEscapePattern = /^\\[bBdDsSwWfnrtv]$/u;
 
-const posixClass = /^\[.*\[:\^?[a-z]+:\]$/u;
+const posixClassPattern = /^\[.*\[:\^?[a-z]+:\]$/u;
 
 /** Returns a message if a token would not mean what the user expects, or else null. */
-function misunderstood(piece: string): string | null {
-  if (posixClass.test(piece)) {
+function findUnsupportedSyntax(piece: string): string | null {
+  if (posixClassPattern.test(piece)) {
     const name = piece.slice(piece.indexOf('[:'));
     return `classes such as ${name} are not supported; write the characters, e.g. [a-z0-9]`;
   }
   if (/^\{,\d+\}$/u.test(piece)) return `a count needs a minimum: write {0${piece.slice(1)}`;
-  for (const text of piece.startsWith('\\') || piece.startsWith('[') ? (piece.match(escapes) ?? []) : []) {
-    if (known.test(text)) continue;
-    const [, describe] = foreign.find(([form]) => form.test(text)) ?? [];
+  for (const text of piece.startsWith('\\') || piece.startsWith('[') ? (piece.match(escapePattern) ?? []) : []) {
+    if (supportedEscapePattern.test(text)) continue;
+    const [, describe] = unsupportedEscapes.find(([form]) => form.test(text)) ?? [];
     if (describe) return describe(text);
   }
   return null;
 }
 
 /** Replaces character codes with the letters themselves, so that case handling applies to them too. */
-function withLetters(piece: string): string {
-  return piece.replace(escapes, (text) => {
+function decodeCharCodes(piece: string): string {
+  return piece.replace(escapePattern, (text) => {
     const [, code] = /^\\[xu]\{?([0-9a-f]+)\}?$/iu.exec(text) ?? [];
     if (code === undefined) return text;
     const point = Number.parseInt(code, 16);
@@ -54,9 +54,9 @@ export interface LineRegex {
 const regexTokenPattern =
   /\(\?(?:<?[=!]|<[^>]*>|[a-z-]*[:)])|\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|p\{[^}]*\}|c[a-z]|k<|.)|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|\{,\d+\}|./gisuy;
 
-const refused = 'look-around and back-references are not supported, because they can take forever';
-const modifiers = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
-const tooLarge = 'the regular expression is too large; use counts up to 16';
+const lookaroundMessage = 'look-around and back-references are not supported, because they can take forever';
+const modifiersMessage = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
+const tooLargeMessage = 'the regular expression is too large; use counts up to 16';
 /** The length counts repeats written out, because the linear engine may try all of it at each step. */
 const maxExpandedLength = 2000;
 /** V8's linear engine does not accept larger counts. */
@@ -68,23 +68,24 @@ const maxRepeatCount = 16;
  * `--enable-experimental-regexp-engine-on-excessive-backtracks`) can always take over. Also refuses syntax that
  * JavaScript reads differently from grep, because it would find nothing.
  */
-export function readRegex(source: string): LineRegex | { readonly problem: string } {
+export function parseUserRegex(source: string): LineRegex | { readonly problem: string } {
   const typed = source.match(regexTokenPattern) ?? [];
-  if (typed.some((text) => /^\(\?[a-z-]+[:)]$/iu.test(text))) return { problem: modifiers };
-  const valid = compile(source);
+  if (typed.some((text) => /^\(\?[a-z-]+[:)]$/iu.test(text))) return { problem: modifiersMessage };
+  const valid = compileRegex(source);
   if (!(valid instanceof RegExp)) return valid;
-  if (typed.some(isRefused)) return { problem: refused };
-  const problem = typed.map(misunderstood).find((one) => one !== null);
+  if (typed.some(isLookaroundOrBackref)) return { problem: lookaroundMessage };
+  const problem = typed.map(findUnsupportedSyntax).find((one) => one !== null);
   if (problem) return { problem };
-  const tokens = typed.map(withLetters);
-  const text = rewritten(tokens);
-  if (text === null || text.length > maxExpandedLength || !isLinear(text)) return { problem: tooLarge };
-  const regex = compile(text);
+  const tokens = typed.map(decodeCharCodes);
+  const text = rewriteTokens(tokens);
+  if (text === null || text.length > maxExpandedLength || !canRunInLinearTime(text))
+    return { problem: tooLargeMessage };
+  const regex = compileRegex(text);
   if (!(regex instanceof RegExp)) return regex;
   return { regex, isCaseSensitive: tokens.some(hasCapital) };
 }
 
-function compile(source: string): RegExp | { readonly problem: string } {
+function compileRegex(source: string): RegExp | { readonly problem: string } {
   try {
     const regex = new RegExp(source, 'gm');
     // V8 compiles on first use, separately for each string encoding, and may only then find the regex too large.
@@ -100,7 +101,7 @@ function compile(source: string): RegExp | { readonly problem: string } {
   }
 }
 
-function isRefused(text: string): boolean {
+function isLookaroundOrBackref(text: string): boolean {
   return /^(?:\(\?<?[=!]|\\[1-9]|\\k<)/u.test(text);
 }
 
@@ -110,17 +111,17 @@ function hasCapital(text: string): boolean {
 }
 
 /** The result matches the same within a line, never crosses line ends, and repeats single tokens only with small counts. */
-function rewritten(tokens: readonly string[]): string | null {
+function rewriteTokens(tokens: readonly string[]): string | null {
   const parts: string[] = [];
   for (const text of tokens) {
     const atom = parts.at(-1);
     const count = /^\{(\d+)(,(\d*))?\}(\??)$/u.exec(text);
     if (count === null || atom === undefined || atom === ')') {
-      parts.push(withinLine(text));
+      parts.push(restrictToLine(text));
       continue;
     }
     const [, min = '', range, max, lazy = ''] = count;
-    const repeated = repeat(atom, Number(min), parseMaxCount(min, range, max), lazy);
+    const repeated = expandRepeat(atom, Number(min), parseMaxCount(min, range, max), lazy);
     if (repeated === null) return null;
     parts[parts.length - 1] = repeated;
   }
@@ -132,7 +133,7 @@ function parseMaxCount(min: string, range: string | undefined, max: string | und
   return max === undefined || max === '' ? Number.POSITIVE_INFINITY : Number(max);
 }
 
-function repeat(atom: string, min: number, max: number, lazy: string): string | null {
+function expandRepeat(atom: string, min: number, max: number, lazy: string): string | null {
   const more = max - min;
   if (min * atom.length > maxExpandedLength || (more > maxRepeatCount && max !== Number.POSITIVE_INFINITY)) return null;
   const always = min > maxRepeatCount ? atom.repeat(min) : `${atom}{${min}}`;
@@ -144,31 +145,31 @@ function repeat(atom: string, min: number, max: number, lazy: string): string | 
  * The class contents of \s, \W and \D without the line feed. Each ends with a range, so that a following "-" stays
  * literal.
  */
-const withoutLineFeed: Readonly<Record<string, string>> = {
+const singleLineClasses: Readonly<Record<string, string>> = {
   '\\s': '\\t\\v\\f\\r \\xa0\\u1680\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff\\u2000-\\u200a',
   '\\W': '\\0-\\x09\\x60\\x0b-\\x2f\\x3a-\\x40\\x5b-\\x5e\\x7b-\\uffff',
   '\\D': '\\0-\\x09\\x0b-\\x2f\\x3a-\\uffff',
 };
 
 /** Keeps a match from running past the line end, which is slow. Groups become non-capturing, as captures are unused. */
-function withinLine(text: string): string {
+function restrictToLine(text: string): string {
   if (text === '(' || text.startsWith('(?<')) return '(?:';
-  const members = withoutLineFeed[text];
+  const members = singleLineClasses[text];
   if (members !== undefined) return `[${members}]`;
   if (text.startsWith('[^')) return `${text.slice(0, -1)}\\n]`;
   if (text.startsWith('[') && !/-\\[sWD]/u.test(text)) {
-    return text.replace(/\\./gsu, (part) => withoutLineFeed[part] ?? part);
+    return text.replace(/\\./gsu, (part) => singleLineClasses[part] ?? part);
   }
   // A surrogate pair is grouped so that a count after it applies to both halves.
   return (text.codePointAt(0) ?? 0) > 0xffff ? `(?:${text})` : text;
 }
 
 /** Also returns true if V8's linear engine is not enabled, because then this cannot be checked. */
-function isLinear(source: string): boolean {
-  return !compiles('a', 'l') || compiles(source, 'gml');
+function canRunInLinearTime(source: string): boolean {
+  return !canCompile('a', 'l') || canCompile(source, 'gml');
 }
 
-function compiles(source: string, flags: string): boolean {
+function canCompile(source: string, flags: string): boolean {
   try {
     return new RegExp(source, flags) instanceof RegExp;
   } catch {

@@ -1,18 +1,18 @@
 import {
-  chunkSize,
+  canFitLine,
   createChunk,
-  dropFirst,
-  hasRoom,
-  type LineLevel,
+  decodeLines,
+  dropFirstLines,
+  finishLine,
+  getChunkMemoryBytes,
   type LogChunk,
-  linesText,
-  markLevel,
-  pushEntry,
+  markLevelCode,
   pushLine,
-  requestLevel,
-  seal,
+  requestLevelCode,
+  type StoredLineLevel,
+  sealChunk,
 } from './chunk.ts';
-import { type Level, noLevel } from './level.ts';
+import { type LogLevel, noLevel } from './level.ts';
 import type { LogSource } from './source.ts';
 
 /** An entry between two log lines that the service did not write. Times are in ms since the epoch. */
@@ -48,13 +48,20 @@ export interface LogRing {
    * of the first retained line, or of the last line ever if none is retained.
    */
   time(line: number): number;
-  level(line: number): Level;
+  level(line: number): LogLevel;
   mark(line: number): LogMark | null;
 }
 
 /** Only the archive uses these methods. */
-export interface OwnedRing extends LogRing {
-  append(bytes: Uint8Array, from: number, to: number, at: number | null, level: LineLevel, arrivedAt: number): void;
+export interface MutableLogRing extends LogRing {
+  append(
+    bytes: Uint8Array,
+    from: number,
+    to: number,
+    at: number | null,
+    level: StoredLineLevel,
+    arrivedAt: number,
+  ): void;
   appendMark(mark: LogMark): void;
   /** Does nothing if the line is not retained or is not a mark. */
   replaceMark(line: number, mark: LogMark): void;
@@ -63,12 +70,12 @@ export interface OwnedRing extends LogRing {
   clear(): void;
 }
 
-const markBytes = 256;
+const markOverheadBytes = 256;
 /** A clock this far ahead is wrong, so its times are not used for sorting. */
 const maxClockAheadMs = 24 * 3_600_000;
-const noBytes = new Uint8Array(0);
+const emptyBytes = new Uint8Array(0);
 
-interface Contents {
+interface RingState {
   readonly chunks: LogChunk[];
   readonly marks: Map<number, LogMark>;
   next: number;
@@ -77,14 +84,14 @@ interface Contents {
   /** This counts the chunks only, not the marks. */
   bytes: number;
   lastTime: number | null;
-  lastLevel: LineLevel;
+  lastLevel: StoredLineLevel;
   /** Whether any line has had a time yet. */
   timed: boolean;
 }
 
 /** `chunkBytes` is the maximum size of a chunk. */
-export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
-  const contents: Contents = {
+export function createLogRing(source: LogSource, chunkBytes: number): MutableLogRing {
+  const contents: RingState = {
     chunks: [],
     marks: new Map(),
     next: 0,
@@ -109,14 +116,14 @@ export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
       return contents.count;
     },
     get bytes() {
-      return contents.bytes + marks.size * markBytes;
+      return contents.bytes + marks.size * markOverheadBytes;
     },
     get dropped() {
       return contents.dropped;
     },
     text: (line) => {
       const chunk = findChunk(chunks, line);
-      return chunk === null ? '' : linesText(chunk, line - chunk.first, line - chunk.first + 1);
+      return chunk === null ? '' : decodeLines(chunk, line - chunk.first, line - chunk.first + 1);
     },
     time: (line) => {
       const chunk = findChunk(chunks, Math.max(line, chunks[0]?.first ?? line));
@@ -125,23 +132,23 @@ export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
     level: (line) => {
       const chunk = findChunk(chunks, line);
       const level = chunk?.levels[line - chunk.first] ?? noLevel;
-      return level >= requestLevel ? noLevel : (level as Level);
+      return level >= requestLevelCode ? noLevel : (level as LogLevel);
     },
     mark: (line) => marks.get(line) ?? null,
     append: (bytes, from, to, at, level, arrivedAt) => {
-      const time = orderTime(contents, at, arrivedAt);
+      const time = resolveSortTime(contents, at, arrivedAt);
       contents.lastLevel = at === null && level === noLevel ? contents.lastLevel : level;
-      push(contents, chunkBytes, bytes, from, to, time, contents.lastLevel);
+      appendLine(contents, chunkBytes, bytes, from, to, time, contents.lastLevel);
       contents.count++;
     },
     appendMark: (mark) => {
       marks.set(contents.next, mark);
-      push(contents, chunkBytes, noBytes, 0, 0, contents.lastTime ?? mark.to, markLevel);
+      appendLine(contents, chunkBytes, emptyBytes, 0, 0, contents.lastTime ?? mark.to, markLevelCode);
     },
     replaceMark: (line, mark) => {
       if (marks.has(line)) marks.set(line, mark);
     },
-    dropOldest: () => dropOldest(contents),
+    dropOldest: () => dropOldestLines(contents),
     clear: () => {
       chunks.length = 0;
       marks.clear();
@@ -151,31 +158,31 @@ export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
   };
 }
 
-function push(
-  contents: Contents,
+function appendLine(
+  contents: RingState,
   chunkBytes: number,
   source: Uint8Array,
   from: number,
   to: number,
   time: number,
-  level: LineLevel | typeof markLevel,
+  level: StoredLineLevel | typeof markLevelCode,
 ): void {
   let chunk = contents.chunks.at(-1);
-  if (chunk === undefined || !hasRoom(chunk, to - from, chunkBytes)) {
-    if (chunk !== undefined) resized(contents, chunk, seal);
+  if (chunk === undefined || !canFitLine(chunk, to - from, chunkBytes)) {
+    if (chunk !== undefined) resizeChunk(contents, chunk, sealChunk);
     chunk = createChunk(contents.next);
     contents.chunks.push(chunk);
-    contents.bytes += chunkSize(chunk);
+    contents.bytes += getChunkMemoryBytes(chunk);
   }
-  const before = chunkSize(chunk);
+  const before = getChunkMemoryBytes(chunk);
   pushLine(chunk, source, from, to, chunkBytes);
-  pushEntry(chunk, time, level);
-  contents.bytes += chunkSize(chunk) - before;
+  finishLine(chunk, time, level);
+  contents.bytes += getChunkMemoryBytes(chunk) - before;
   contents.lastTime = time;
   contents.next++;
 }
 
-function orderTime(contents: Contents, at: number | null, arrivedAt: number): number {
+function resolveSortTime(contents: RingState, at: number | null, arrivedAt: number): number {
   const { lastTime } = contents;
   if (at === null || !(at <= arrivedAt + maxClockAheadMs)) return lastTime ?? arrivedAt;
   if (lastTime === null || at >= lastTime) {
@@ -191,7 +198,7 @@ function orderTime(contents: Contents, at: number | null, arrivedAt: number): nu
   return at;
 }
 
-function dropOldest(contents: Contents): void {
+function dropOldestLines(contents: RingState): void {
   const { chunks, marks } = contents;
   const [oldest] = chunks;
   if (oldest === undefined) return;
@@ -203,46 +210,48 @@ function dropOldest(contents: Contents): void {
   const lines = count - (marked - marks.size);
   contents.dropped += lines;
   contents.count -= lines;
-  resized(contents, oldest, () => dropFirst(oldest, count));
+  resizeChunk(contents, oldest, () => dropFirstLines(oldest, count));
   if (oldest.count > 0) return;
   chunks.shift();
-  contents.bytes -= chunkSize(oldest);
+  contents.bytes -= getChunkMemoryBytes(oldest);
 }
 
-function resized(contents: Contents, chunk: LogChunk, change: (chunk: LogChunk) => void): void {
-  const before = chunkSize(chunk);
+function resizeChunk(contents: RingState, chunk: LogChunk, change: (chunk: LogChunk) => void): void {
+  const before = getChunkMemoryBytes(chunk);
   change(chunk);
-  contents.bytes += chunkSize(chunk) - before;
+  contents.bytes += getChunkMemoryBytes(chunk) - before;
 }
 
 /** Returns the first index in [from, to) that matches, or else `to`. All later indexes must match too. */
-export function firstIndex(from: number, to: number, isThere: (index: number) => boolean): number {
+export function binarySearchFirst(from: number, to: number, isMatch: (index: number) => boolean): number {
   let low = from;
   let high = to;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (isThere(middle)) high = middle;
+    if (isMatch(middle)) high = middle;
     else low = middle + 1;
   }
   return low;
 }
 
 /** Returns the index of the chunk that contains the line. */
-export function chunkIndex(chunks: readonly LogChunk[], line: number): number {
-  return firstIndex(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
+export function findChunkIndex(chunks: readonly LogChunk[], line: number): number {
+  return binarySearchFirst(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
 }
 
 /** Returns the first retained line at or after `time` (only after, if `strictly`), or else `ring.next`. */
-export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
+export function findFirstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
   const { chunks } = ring;
-  const isThere = (other: number): boolean => (strictly ? other > time : other >= time);
-  const behind = firstIndex(0, chunks.length, (index) => isThere((chunks[index] as LogChunk).times[0] as number));
-  const chunk = chunks[behind - 1];
+  const isMatch = (other: number): boolean => (strictly ? other > time : other >= time);
+  const nextChunk = binarySearchFirst(0, chunks.length, (index) =>
+    isMatch((chunks[index] as LogChunk).times[0] as number),
+  );
+  const chunk = chunks[nextChunk - 1];
   if (chunk === undefined) return ring.first;
-  return chunk.first + firstIndex(0, chunk.count, (index) => isThere(chunk.times[index] as number));
+  return chunk.first + binarySearchFirst(0, chunk.count, (index) => isMatch(chunk.times[index] as number));
 }
 
 function findChunk(chunks: readonly LogChunk[], line: number): LogChunk | null {
-  const chunk = chunks[chunkIndex(chunks, line)];
+  const chunk = chunks[findChunkIndex(chunks, line)];
   return chunk !== undefined && line < chunk.first + chunk.count ? chunk : null;
 }

@@ -1,16 +1,16 @@
-import { type LogChunk, linesText, markLevel, requestLevel } from './chunk.ts';
-import { type LineTest, matches, type Pattern, prepared } from './filter.ts';
+import { decodeLines, type LogChunk, markLevelCode, requestLevelCode } from './chunk.ts';
+import { type CompiledLogFilter, matchesSearch, prepareSearchText, type SearchPattern } from './filter.ts';
 import { noLevel } from './level.ts';
 
 /** Reports the matching lines in [from, to) in order, numbered relative to the chunk. Marks never match. */
 export function scanLines(
-  test: LineTest,
+  test: CompiledLogFilter,
   chunk: LogChunk,
   from: number,
   to: number,
   onMatch: (line: number) => void,
 ): void {
-  const passes = (line: number): boolean => isSevere(test, chunk.levels[line] as number);
+  const passes = (line: number): boolean => passesLevelFilter(test, chunk.levels[line] as number);
   const isPlain = test.scan === null && test.exclude.length === 0;
   if (isPlain) {
     for (let line = from; line < to; line++) if (passes(line)) onMatch(line);
@@ -19,27 +19,27 @@ export function scanLines(
   let first = from;
   while (first < to && !passes(first)) first++;
   if (first === to) return;
-  const text = linesText(chunk, first, to);
-  const ends = lineEnds(chunk, first, to, text);
+  const text = decodeLines(chunk, first, to);
+  const ends = findLineEnds(chunk, first, to, text);
   const check = (index: number): void => {
     if (!passes(first + index)) return;
     if (test.include.length > 0 || test.exclude.length > 0) {
-      const line = lineAt(text, ends, index);
-      if (!test.include.every((pattern) => matches(pattern, line))) return;
-      if (test.exclude.some((pattern) => matches(pattern, line))) return;
+      const line = sliceLine(text, ends, index);
+      if (!test.include.every((pattern) => matchesSearch(pattern, line))) return;
+      if (test.exclude.some((pattern) => matchesSearch(pattern, line))) return;
     }
     onMatch(first + index);
   };
   if (test.scan === null) {
     for (let index = 0; index < to - first; index++) check(index);
   } else {
-    scanText(test.scan, prepared(test.scan, text), ends, check);
+    scanText(test.scan, prepareSearchText(test.scan, text), ends, check);
   }
 }
 
-function isSevere(test: LineTest, level: number): boolean {
-  if (level === requestLevel) return test.level === noLevel && !test.hidesRequests;
-  return level !== markLevel && level >= test.level;
+function passesLevelFilter(test: CompiledLogFilter, level: number): boolean {
+  if (level === requestLevelCode) return test.level === noLevel && !test.hidesRequests;
+  return level !== markLevelCode && level >= test.level;
 }
 
 /** The end offsets of the lines in a multi-line text. The last line ends with the text. */
@@ -48,7 +48,7 @@ interface LineEnds {
   at(index: number): number;
 }
 
-function lineEnds({ starts }: LogChunk, from: number, to: number, text: string): LineEnds {
+function findLineEnds({ starts }: LogChunk, from: number, to: number, text: string): LineEnds {
   const start = starts[from] as number;
   const count = to - from;
   // If the text is all ASCII, byte offsets equal text offsets.
@@ -65,12 +65,12 @@ function lineEnds({ starts }: LogChunk, from: number, to: number, text: string):
   return { count, at: (index) => ends[index] ?? text.length };
 }
 
-function lineAt(text: string, ends: LineEnds, index: number): string {
+function sliceLine(text: string, ends: LineEnds, index: number): string {
   return text.slice(index === 0 ? 0 : ends.at(index - 1) + 1, ends.at(index));
 }
 
 /** Reports the lines that match the pattern, with a single run over the whole text. */
-function scanText({ regex }: Pattern, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
+function scanText({ regex }: SearchPattern, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
   let line = 0;
   let at = 0;
   while (line < ends.count) {
@@ -80,7 +80,7 @@ function scanText({ regex }: Pattern, text: string, ends: LineEnds, onMatch: (in
     line = findLineAtOffset(ends, match.index, line);
     const end = ends.at(line);
     // A match that runs into the next line proves only that none starts earlier, so the line is tested alone.
-    if (match.index + match[0].length <= end || hasMatch(regex, lineAt(text, ends, line))) onMatch(line);
+    if (match.index + match[0].length <= end || hasMatch(regex, sliceLine(text, ends, line))) onMatch(line);
     line++;
     at = end + 1;
   }

@@ -3,17 +3,17 @@
  * logfmt still parse. Matching takes linear time, as every repeat is bounded or nothing after it can fail.
  */
 
-const hidden = '[hidden]';
+const hiddenSecretText = '[hidden]';
 
 /** A word also starts after an escaped line break, as in a quoted log. */
 const wordStartSource = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
 /** Matches one character of an unquoted value, which ends at an escaped quote, line break or ampersand. */
-const bare = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
+const unquotedCharSource = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
 
-const tokenPrefixes = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-SECRET-KEY-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
+const tokenPrefixSource = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-SECRET-KEY-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
 
 /** These match secrets by their format. The first group of each pattern is kept. */
-const shapes: readonly RegExp[] = [
+const secretPatterns: readonly RegExp[] = [
   /()-----BEGIN (?!CERTIFICATE|PUBLIC)(?:[^"\\]|\\{1,8}[nr])*?(?:-----END [A-Z\d ]{1,40}-----|(?="|\\(?!\\{0,7}[nr])|$))/g,
   // Matches URL credentials. A password may contain a slash or be cut off, but a port or digest is not one.
   /(:\/\/)[^\s"/:[@]{0,100}:(?!\d{1,5}(?!\w))[^\s"]{1,200}(?=@(?!sha\d{3}:)|…)/g,
@@ -26,15 +26,15 @@ const shapes: readonly RegExp[] = [
   /(authorization\\{0,7}["']?[:=] ?\[?\\{0,7}["']?(?:bearer|basic|token|apikey|negotiate) )[\w+/=.~:-]+/gi,
   /(\b(?:[Bb]earer|BEARER|[Bb]asic) )(?![A-Z]?[a-z-]{1,20}(?![\w+/~-])(?!\.\w))[\w+/=.~-]{8,}/g,
   /(\b[Cc]ookie: )[\w-]{1,60}=[^\s"\\]*(?:(?<=;) [^\s"\\]+)*/g,
-  new RegExp(String.raw`()${wordStartSource}(?:(?:${tokenPrefixes})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
+  new RegExp(String.raw`()${wordStartSource}(?:(?:${tokenPrefixSource})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
   // Matches a Kubernetes or Talos bootstrap token.
   new RegExp(String.raw`()${wordStartSource}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
 ];
 
-const base64 = new RegExp(String.raw`${wordStartSource}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
+const base64Pattern = new RegExp(String.raw`${wordStartSource}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
 
 /** Hashes have no capitals, and paths and names have longer lower-case runs than random text does. */
-function isKeyInBase64(text: string): boolean {
+function isBase64Key(text: string): boolean {
   if ((text.length < 40 && !text.endsWith('==')) || !/[A-Z]/.test(text)) return false;
   const words = text.match(/[a-z]+/g) ?? [];
   if (words.length === 0) return false;
@@ -43,44 +43,45 @@ function isKeyInBase64(text: string): boolean {
   return capitals > text.length / 6 && words.join('').length < 3 * words.length;
 }
 
-const passwordName = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass(?!: \\d\\b)|psk)|(?<=[_;])pwd';
-const keyName =
+const passwordNameSource = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass(?!: \\d\\b)|psk)|(?<=[_;])pwd';
+const keyNameSource =
   '(?:api|auth|access|account|private|secret|client|encryption|license|master|setup|shared|signing)[ _-]?key';
-const secretName = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyName}`;
-const quote = String.raw`\\{0,7}["']`;
+const secretNameSource = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyNameSource}`;
+const quoteSource = String.raw`\\{0,7}["']`;
 
 /** Matches a name and the separator before its value. A vague name such as "key" often precedes non-secrets. */
-const named = new RegExp(
-  `(?<name>(?<password>${passwordName})|${secretName}|(?<vague>key|signature|session))` +
+const secretNamePattern = new RegExp(
+  `(?<name>(?<password>${passwordNameSource})|${secretNameSource}|(?<vague>key|signature|session))` +
     String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id)|_(?!file|path|dir|name|ref|url|type|ttl|expir)[a-z\d]{1,12}(?==))?` +
-    `(?<separator> ?= ?|%3D|>|(?:${quote} ?)?: {0,8}(?:[|>]-? )?|${quote}, ?(?=${quote})| (?:is )?)` +
-    String.raw`(?:\[(?!hidden\]))?(?<opening>${quote})?`,
+    `(?<separator> ?= ?|%3D|>|(?:${quoteSource} ?)?: {0,8}(?:[|>]-? )?|${quoteSource}, ?(?=${quoteSource})| (?:is )?)` +
+    String.raw`(?:\[(?!hidden\]))?(?<opening>${quoteSource})?`,
   'gi',
 );
 
-const judged = 120;
-const bareValue = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${bare})*`, 'y');
-const noValue = /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
-const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
+const maxInspectedChars = 120;
+const unquotedValuePattern = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${unquotedCharSource})*`, 'y');
+const nonSecretValuePattern =
+  /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
+const pathOrObjectPattern = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** These words start an error message, as in "invalid token: expired". */
 const errorWordPattern =
   /^(?:expired|required|missing|failed|denied|refused|rejected|unauthorized|unexpected|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
 
 /** Returns true if a word of at least this length mixes letters and digits. */
-const isRandom = (text: string, length: number): boolean =>
+const hasRandomWord = (text: string, length: number): boolean =>
   text.split(/[^a-z\d]/i).some((word) => word.length >= length && /\d/.test(word) && /[a-z]/i.test(word));
 
 /** Trailing punctuation belongs to the sentence, not to the value. */
-function bareEnd(text: string, from: number): number {
-  bareValue.lastIndex = from;
-  bareValue.test(text);
-  let end = bareValue.lastIndex;
+function findUnquotedEnd(text: string, from: number): number {
+  unquotedValuePattern.lastIndex = from;
+  unquotedValuePattern.test(text);
+  let end = unquotedValuePattern.lastIndex;
   while (end > from && ',;:.)]}'.includes(text.charAt(end - 1))) end--;
   return end;
 }
 
 /** Each level of quoting doubles the backslashes before a quote and adds one. */
-function quotedEnd(text: string, from: number, opening: string): number {
+function findClosingQuote(text: string, from: number, opening: string): number {
   const own = opening.length - 1;
   let backslashes = 0;
   for (let at = from; at < text.length; at++) {
@@ -92,11 +93,11 @@ function quotedEnd(text: string, from: number, opening: string): number {
   return text.length;
 }
 
-const valueEnd = (text: string, from: number, opening: string | undefined): number =>
-  opening === undefined ? bareEnd(text, from) : quotedEnd(text, from, opening);
+const findValueEnd = (text: string, from: number, opening: string | undefined): number =>
+  opening === undefined ? findUnquotedEnd(text, from) : findClosingQuote(text, from, opening);
 
 /** A match of `secretNamePattern`, with the text around it. */
-interface NamedValue {
+interface SecretCandidate {
   readonly name: string;
   readonly isPassword: boolean;
   readonly separator: string;
@@ -108,15 +109,15 @@ interface NamedValue {
 }
 
 /** Only a variable's value or a random value counts here. Hex is exempt, as the kernel names public keys in it. */
-function isSecretAfterVagueName({ name, before, separator, value }: NamedValue): boolean {
-  if (separator === ' ') return isRandom(value, 14) && /[^\da-f:]/.test(value);
+function isSecretAfterVagueName({ name, before, separator, value }: SecretCandidate): boolean {
+  if (separator === ' ') return hasRandomWord(value, 14) && /[^\da-f:]/.test(value);
   if (separator === '=' && /^key$/i.test(name) && before.endsWith('_')) return true;
   const isLikeName = /[./-]/.test(value) && !/[A-Z]/.test(value);
-  return isRandom(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
+  return hasRandomWord(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
 }
 
 /** A colon also separates the parts of an error, but rarely after a field name such as `client_secret`. */
-function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: NamedValue): boolean {
+function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: SecretCandidate): boolean {
   if (isQuoted) return true;
   if (errorWordPattern.test(value)) return false;
   const isField = /[_-]|[a-z][A-Z]/.test(before.slice(-1) + name);
@@ -125,21 +126,22 @@ function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }
 }
 
 /** The next word is either a flag's value or part of a sentence, in which "secret" precedes an object's name. */
-function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: NamedValue): boolean {
+function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: SecretCandidate): boolean {
   if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
   if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
-  return isPassword ? isQuoted || isRandom(value, 6) : isRandom(value, 10);
+  return isPassword ? isQuoted || hasRandomWord(value, 6) : hasRandomWord(value, 10);
 }
 
-function namesSecret(text: string, match: RegExpExecArray): boolean {
+function isFollowedBySecret(text: string, match: RegExpExecArray): boolean {
   const { name = '', password, vague, separator = '', opening } = match.groups ?? {};
   const from = match.index + match[0].length;
-  const after = text.slice(from, from + judged);
-  const value = after.slice(0, valueEnd(after, 0, opening));
+  const after = text.slice(from, from + maxInspectedChars);
+  const value = after.slice(0, findValueEnd(after, 0, opening));
   const [isPassword, isQuoted] = [password !== undefined, opening !== undefined];
   const isClosingQuote = isQuoted && /^[\s,)}\]]/.test(value);
-  if (isClosingQuote || noValue.test(value) || (!isPassword && pathOrObject.test(value))) return false;
-  const before = text.slice(Math.max(0, match.index - judged / 3), match.index);
+  if (isClosingQuote || nonSecretValuePattern.test(value) || (!isPassword && pathOrObjectPattern.test(value)))
+    return false;
+  const before = text.slice(Math.max(0, match.index - maxInspectedChars / 3), match.index);
   const candidate = { name, isPassword, separator, isQuoted, value, before, after };
   if (vague !== undefined) return isSecretAfterVagueName(candidate);
   if (/=|%3D/i.test(separator)) return true;
@@ -150,28 +152,28 @@ function namesSecret(text: string, match: RegExpExecArray): boolean {
 function hideNamedValues(text: string): string {
   let result = '';
   let done = 0;
-  named.lastIndex = 0;
-  for (let match = named.exec(text); match; match = named.exec(text)) {
-    if (!namesSecret(text, match)) continue;
+  secretNamePattern.lastIndex = 0;
+  for (let match = secretNamePattern.exec(text); match; match = secretNamePattern.exec(text)) {
+    if (!isFollowedBySecret(text, match)) continue;
     const { separator = '', opening } = match.groups ?? {};
     // A number in JSON becomes a string.
     const [added = ''] = opening === undefined ? (/^\\*"(?= ?:)/.exec(separator) ?? []) : [];
-    result += `${text.slice(done, named.lastIndex)}${added}${hidden}${added}`;
-    done = valueEnd(text, named.lastIndex, opening);
-    named.lastIndex = done;
+    result += `${text.slice(done, secretNamePattern.lastIndex)}${added}${hiddenSecretText}${added}`;
+    done = findValueEnd(text, secretNamePattern.lastIndex, opening);
+    secretNamePattern.lastIndex = done;
   }
   return result + text.slice(done);
 }
 
 /** Every detectable secret contains or follows one of these. Most lines have none, and cost only this search. */
-const sign = new RegExp(
-  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? |hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixes}`,
+const secretPrefilterPattern = new RegExp(
+  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? |hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
   'i',
 );
 
 /** Hides passwords, tokens and keys, and is idempotent. Use it only on messages, as an ID can look like a key. */
 export function hideSecrets(line: string): string {
-  if (!sign.test(line)) return line;
-  const withoutShapes = shapes.reduce((rest, shape) => rest.replace(shape, `$1${hidden}`), line);
-  return hideNamedValues(withoutShapes).replace(base64, (text) => (isKeyInBase64(text) ? hidden : text));
+  if (!secretPrefilterPattern.test(line)) return line;
+  const withoutShapes = secretPatterns.reduce((rest, shape) => rest.replace(shape, `$1${hiddenSecretText}`), line);
+  return hideNamedValues(withoutShapes).replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
 }

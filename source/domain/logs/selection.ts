@@ -1,14 +1,14 @@
 import type { LogArchive } from './archive.ts';
-import type { LineTest } from './filter.ts';
+import type { CompiledLogFilter } from './filter.ts';
 import { createRingHits, type RingHits } from './hits.ts';
-import { type LogOrder, placesAfter, placesBefore, placesFrom } from './order.ts';
+import { type LogSequence, listPositionsAfter, listPositionsBefore, listPositionsFromTime } from './order.ts';
 import type { LogRing } from './ring.ts';
 
 /**
  * The lines that pass a filter. Scanning is incremental: iteration skips unscanned lines, the counts grow as it
  * proceeds, and the next `advance` picks up new lines.
  */
-export interface Selection extends LogOrder {
+export interface FilteredLogSequence extends LogSequence {
   /** Scans more lines, newest first, for about `budgetMs` by the clock `now`. Returns true if some are left. */
   advance(budgetMs: number, now: () => number): boolean;
   /** The scanned share of the retained lines, from 0 to 1. */
@@ -16,57 +16,57 @@ export interface Selection extends LogOrder {
 }
 
 /** With `withMarks`, the sequence includes marks, but never counts them. */
-export function select(
+export function createFilteredSequence(
   archive: LogArchive,
-  test: LineTest,
+  test: CompiledLogFilter,
   options: { readonly withMarks: boolean } = { withMarks: false },
-): Selection {
+): FilteredLogSequence {
   const starts = new Map<LogRing, number>(archive.rings.map((ring) => [ring, ring.next]));
-  const known = new Map<LogRing, RingHits>();
-  let lanes: readonly RingHits[] = [];
+  const hitsByRing = new Map<LogRing, RingHits>();
+  let ringHits: readonly RingHits[] = [];
   let syncedRings: LogArchive['rings'] = [];
   let syncedVersion = -1;
   let arrived = 0;
 
   function getHits(ring: LogRing): RingHits {
-    const hits = known.get(ring) ?? createRingHits(ring, test, options.withMarks, starts.get(ring) ?? 0);
-    known.set(ring, hits);
+    const hits = hitsByRing.get(ring) ?? createRingHits(ring, test, options.withMarks, starts.get(ring) ?? 0);
+    hitsByRing.set(ring, hits);
     return hits;
   }
 
-  function synced(): readonly RingHits[] {
-    if (archive.version === syncedVersion) return lanes;
+  function syncRings(): readonly RingHits[] {
+    if (archive.version === syncedVersion) return ringHits;
     syncedVersion = archive.version;
     if (archive.rings !== syncedRings) {
       syncedRings = archive.rings;
-      lanes = syncedRings.map(getHits);
-      const closed = [...known.keys()].filter((ring) => !syncedRings.includes(ring));
-      for (const ring of closed) known.delete(ring);
+      ringHits = syncedRings.map(getHits);
+      const closed = [...hitsByRing.keys()].filter((ring) => !syncedRings.includes(ring));
+      for (const ring of closed) hitsByRing.delete(ring);
     }
-    for (const lane of lanes) lane.sync();
-    return lanes;
+    for (const ringHit of ringHits) ringHit.sync();
+    return ringHits;
   }
 
   return {
-    after: (place, count) => placesAfter(synced(), place, count),
-    before: (place, count) => placesBefore(synced(), place, count),
-    from: (time, count) => placesFrom(synced(), time, count),
+    after: (position, count) => listPositionsAfter(syncRings(), position, count),
+    before: (position, count) => listPositionsBefore(syncRings(), position, count),
+    from: (time, count) => listPositionsFromTime(syncRings(), time, count),
     get count() {
-      return synced().reduce((sum, lane) => sum + lane.count, 0);
+      return syncRings().reduce((sum, ringHit) => sum + ringHit.count, 0);
     },
     get arrived() {
       return arrived;
     },
     get progress() {
-      const kept = synced().reduce((sum, { ring }) => sum + ring.next - ring.first, 0);
-      return kept === 0 ? 1 : lanes.reduce((sum, lane) => sum + lane.scanRevision, 0) / kept;
+      const retained = syncRings().reduce((sum, { ring }) => sum + ring.next - ring.first, 0);
+      return retained === 0 ? 1 : ringHits.reduce((sum, ringHit) => sum + ringHit.scanRevision, 0) / retained;
     },
     advance: (budgetMs, now) => {
-      synced();
+      syncRings();
       const end = now() + budgetMs;
-      for (let lane = findNextRingToScan(lanes); lane !== null; lane = findNextRingToScan(lanes)) {
-        arrived += lane.scanMore();
-        if (now() >= end) return findNextRingToScan(lanes) !== null;
+      for (let ringHit = findNextRingToScan(ringHits); ringHit !== null; ringHit = findNextRingToScan(ringHits)) {
+        arrived += ringHit.scanMore();
+        if (now() >= end) return findNextRingToScan(ringHits) !== null;
       }
       return false;
     },
@@ -74,13 +74,13 @@ export function select(
 }
 
 /** Returns the ring with the newest unscanned line, or null if everything has been scanned. */
-function findNextRingToScan(lanes: readonly RingHits[]): RingHits | null {
+function findNextRingToScan(ringHits: readonly RingHits[]): RingHits | null {
   let newest: RingHits | null = null;
   let newestTime = Number.NEGATIVE_INFINITY;
-  for (const lane of lanes) {
-    const time = lane.nextTime();
+  for (const ringHit of ringHits) {
+    const time = ringHit.nextTime();
     if (time === null || (newest !== null && time < newestTime)) continue;
-    newest = lane;
+    newest = ringHit;
     newestTime = time;
   }
   return newest;

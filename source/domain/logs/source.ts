@@ -18,31 +18,31 @@ export interface LogSource {
   readonly moment?: LogMoment;
 }
 
-export function serviceLog(address: string, name: string): LogSource {
+export function serviceLogSource(address: string, name: string): LogSource {
   return { kind: 'service', address, name };
 }
 
 /** These messages come from `talosctl dmesg`. */
-export function kernelLog(address: string): LogSource {
+export function kernelLogSource(address: string): LogSource {
   return { kind: 'kernel', address, name: 'kernel' };
 }
 
 /** Reads an earlier boot's kernel messages from /var/log/kernel.log, by default those of the previous boot. */
-export function earlierBootLog(address: string, moment?: LogMoment): LogSource {
+export function earlierBootLogSource(address: string, moment?: LogMoment): LogSource {
   const kind = 'earlier-boot';
   return moment ? { kind, address, name: kind, moment } : { kind, address, name: 'previous-boot' };
 }
 
 /** These events come from `talosctl events`. */
-export function eventLog(address: string): LogSource {
+export function eventLogSource(address: string): LogSource {
   return { kind: 'events', address, name: 'events' };
 }
 
-export function containerLog(address: string, name: string): LogSource {
+export function containerLogSource(address: string, name: string): LogSource {
   return { kind: 'container', address, name };
 }
 
-export function sourceKey({ kind, address, name, moment }: LogSource): string {
+export function getLogSourceKey({ kind, address, name, moment }: LogSource): string {
   return `${kind} ${address} ${name}${moment ? ` ${moment.at}` : ''}`;
 }
 
@@ -50,15 +50,15 @@ export function sourceKey({ kind, address, name, moment }: LogSource): string {
 export const logsWithoutService: readonly string[] = ['controller-runtime'];
 
 /** Talos runs these as static pods, so they have a container log but no service log. */
-export const staticPods: readonly string[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+export const staticPodNames: readonly string[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 /** machined's log consists almost entirely of API requests, most of them from this program. */
-export function hasRequests({ kind, name }: LogSource): boolean {
+export function isRequestLog({ kind, name }: LogSource): boolean {
   return kind === 'service' && name === 'machined';
 }
 
 /** A safe name is printable, cannot be mistaken for a talosctl flag, and cannot break the line it is in. */
-export function isUsableName(name: string): boolean {
+export function isSafeLogName(name: string): boolean {
   return /^[\x21-\x2c\x2e-\x7e][\x21-\x7e]*$/.test(name);
 }
 
@@ -66,7 +66,7 @@ export function isUsableName(name: string): boolean {
  * Splits "kube-system/kube-apiserver-ryzen:kube-apiserver:9a88fd68edf1" and drops the hash, which changes with each
  * start. Older versions print no hash, and a sandbox has no container.
  */
-export function containerParts(id: string): { readonly pod: string; readonly container: string | null } {
+export function parseContainerId(id: string): { readonly pod: string; readonly container: string | null } {
   const [pod = id, container] = id.split(':');
   return { pod, container: container || null };
 }

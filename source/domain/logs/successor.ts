@@ -1,4 +1,4 @@
-import { containerParts } from './source.ts';
+import { parseContainerId } from './source.ts';
 
 /** A container that `talosctl containers -k` lists. */
 export interface ListedContainer {
@@ -15,14 +15,14 @@ const stripGeneratedSuffix = (pod: string): string => pod.replace(generatedEndin
  * Finds the replacement of a stopped container in the same pod, or else in a new pod of the same workload, or returns
  * null. The `known` containers were listed with the followed one, so they are replicas or earlier runs.
  */
-export function findSuccessor(
+export function findSuccessorContainer(
   followed: string,
   listed: readonly ListedContainer[],
   known: ReadonlySet<string>,
 ): string | null {
-  const own = containerParts(followed);
+  const own = parseContainerId(followed);
   const rank = ({ id, isRunning }: ListedContainer): number => {
-    const { pod, container } = containerParts(id);
+    const { pod, container } = parseContainerId(id);
     const isSamePod = pod === own.pod;
     // A container in a crash loop may have exited again before it is first listed.
     const isNew = id !== followed && (!known.has(id) || (isSamePod && isRunning));

@@ -1,37 +1,39 @@
 import { dayMs, formatWholeUnit, hourMs, minuteMs, secondMs } from '../duration.ts';
-import { utcTime } from './format-time.ts';
+import { toUtcTime } from './format-time.ts';
 
-export type TimeMode = 'local' | 'utc' | 'relative';
+export type LogTimeMode = 'local' | 'utc' | 'relative';
 
-const width = 12;
+const timeColumnWidth = 12;
 
 /** Returns `04:58:06.551` for today, `11-22 04:58` for another day, or `3 min`, padded to 12 columns. */
-export function clockText(time: number | null, mode: TimeMode, now: number): string {
-  if (time === null) return ' '.repeat(width);
-  return (mode === 'relative' ? agoText(now - time) : momentText(time, mode, now)).padStart(width);
+export function formatLogTime(time: number | null, mode: LogTimeMode, now: number): string {
+  if (time === null) return ' '.repeat(timeColumnWidth);
+  return (mode === 'relative' ? formatRelativeTime(now - time) : formatAbsoluteTime(time, mode, now)).padStart(
+    timeColumnWidth,
+  );
 }
 
-const weekdays = ['Su', 'Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa'];
-const sixDays = 6 * 24 * 60 * 60_000;
+const weekdayLabels = ['Su', 'Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa'];
+const maxWeekdayAgeMs = 6 * 24 * 60 * 60_000;
 
 /** Returns at most 8 columns: `04:58:06` for today, `Mo 04:58` for recent days, and `11-22` before that. */
-export function shortClockText(time: number | null, mode: TimeMode, now: number): string {
+export function formatShortLogTime(time: number | null, mode: LogTimeMode, now: number): string {
   if (time === null) return '';
-  if (mode === 'relative') return agoText(now - time);
-  const shown = dateTimeText(time, mode);
+  if (mode === 'relative') return formatRelativeTime(now - time);
+  const shown = formatLogDateTime(time, mode);
   const date = shown.slice(0, 10);
-  if (date === dateTimeText(now, mode).slice(0, 10)) return shown.slice(11, 19);
-  if (time > now || now - time >= sixDays) return date.slice(5);
-  return `${weekdays[new Date(date).getUTCDay()]} ${shown.slice(11, 16)}`;
+  if (date === formatLogDateTime(now, mode).slice(0, 10)) return shown.slice(11, 19);
+  if (time > now || now - time >= maxWeekdayAgeMs) return date.slice(5);
+  return `${weekdayLabels[new Date(date).getUTCDay()]} ${shown.slice(11, 16)}`;
 }
 
-function momentText(time: number, mode: 'local' | 'utc', now: number): string {
-  const shown = dateTimeText(time, mode);
-  return shown.slice(0, 10) === dateTimeText(now, mode).slice(0, 10) ? shown.slice(11, 23) : shown.slice(5, 16);
+function formatAbsoluteTime(time: number, mode: 'local' | 'utc', now: number): string {
+  const shown = formatLogDateTime(time, mode);
+  return shown.slice(0, 10) === formatLogDateTime(now, mode).slice(0, 10) ? shown.slice(11, 23) : shown.slice(5, 16);
 }
 
 /** Returns e.g. `2026-11-23 04:58:06.551`. */
-export function dateTimeText(time: number, mode: 'local' | 'utc'): string {
+export function formatLogDateTime(time: number, mode: 'local' | 'utc'): string {
   if (mode === 'utc') return new Date(time).toISOString().replace('T', ' ');
   const date = new Date(time);
   const [month, monthDay, hours, minutes, seconds] = [
@@ -46,40 +48,45 @@ export function dateTimeText(time: number, mode: 'local' | 'utc'): string {
 }
 
 /** Clocks differ a little, so less than a minute ahead counts as now. */
-function agoText(ago: number): string {
+function formatRelativeTime(ago: number): string {
   const length = Math.abs(ago);
   if (length < minuteMs) return '<1 min';
   return ago < 0 ? `in ${formatWholeUnit(length)}` : formatWholeUnit(length);
 }
 
-const span = /^-?(?:(\d{1,5})d)?(?:(\d{1,6})h)?(?:(\d{1,7})m)?(?:(\d{1,8})s)?$/;
-const clock = /^(\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?(?: ?(Z|UTC))?$/i;
-const moment = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
+const relativeTimePattern = /^-?(?:(\d{1,5})d)?(?:(\d{1,6})h)?(?:(\d{1,7})m)?(?:(\d{1,8})s)?$/;
+const timeOfDayPattern = /^(\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?(?: ?(Z|UTC))?$/i;
+const dateTimePattern =
+  /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
 
-const problem = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for that long ago';
+const invalidTimeMessage = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for that long ago';
 
 /**
  * Parses `04:20[:31]` (the latest such time up to `now`), `2026-11-23`, `2026-11-23 04:20[:31]`, RFC 3339, or an age
  * such as `10m`, `-2h30m` or `1d` into epoch milliseconds. A time without a zone is local.
  */
-export function readTime(text: string, now: number): number | { readonly problem: string } {
+export function parseTimeInput(text: string, now: number): number | { readonly problem: string } {
   const trimmed = text.trim();
-  return readSpan(trimmed, now) ?? readClock(trimmed, now) ?? readMoment(trimmed) ?? { problem };
+  return (
+    parseRelativeTime(trimmed, now) ??
+    parseTimeOfDay(trimmed, now) ??
+    parseDateTime(trimmed) ?? { problem: invalidTimeMessage }
+  );
 }
 
-function readSpan(text: string, now: number): number | null {
-  const parts = span.exec(text)?.slice(1);
+function parseRelativeTime(text: string, now: number): number | null {
+  const parts = relativeTimePattern.exec(text)?.slice(1);
   if (parts === undefined || parts.every((part) => part === undefined)) return null;
   const [days, hours, minutes, seconds] = parts.map((part) => Number(part ?? 0));
   return now - (days ?? 0) * dayMs - (hours ?? 0) * hourMs - (minutes ?? 0) * minuteMs - (seconds ?? 0) * secondMs;
 }
 
 /** The parts are year, month (from 1), day, hours, minutes and seconds. */
-type Shown = readonly [number, number, number, number, number, number];
+type DateTimeParts = readonly [number, number, number, number, number, number];
 
 /** Returns null if there is no such time. An empty `zone` means local time. */
-function toEpochMs(shown: Shown, fraction: string | undefined, zone: string): number | null {
-  const utc = utcTime(...shown);
+function toEpochMs(shown: DateTimeParts, fraction: string | undefined, zone: string): number | null {
+  const utc = toUtcTime(...shown);
   if (utc === null) return null;
   const [year, month, ...others] = shown;
   const time = zone === '' ? new Date(year, month - 1, ...others).getTime() : utc - parseZoneOffsetMs(zone);
@@ -95,8 +102,8 @@ function parseZoneOffsetMs(zone: string): number {
   return Number(hours) > 23 || Number(minutes) > 59 ? Number.NaN : Number(`${sign}${offset}`);
 }
 
-function readClock(text: string, now: number): number | null {
-  const match = clock.exec(text);
+function parseTimeOfDay(text: string, now: number): number | null {
+  const match = timeOfDayPattern.exec(text);
   if (match === null) return null;
   const [, hours, minutes, seconds, fraction, zone = ''] = match;
   const onDay = (date: Date) => {
@@ -115,12 +122,12 @@ function readClock(text: string, now: number): number | null {
   );
 }
 
-function readMoment(text: string): number | null {
-  const match = moment.exec(text);
+function parseDateTime(text: string): number | null {
+  const match = dateTimePattern.exec(text);
   if (match === null) return null;
   const [, year, month, date, hours, minutes, seconds, fraction, zone = ''] = match;
   const [h, m, s] = [hours, minutes, seconds].map((part) => Number(part ?? 0));
-  const shown: Shown = [Number(year), Number(month), Number(date), h ?? 0, m ?? 0, s ?? 0];
+  const shown: DateTimeParts = [Number(year), Number(month), Number(date), h ?? 0, m ?? 0, s ?? 0];
   const time = toEpochMs(shown, fraction, zone);
   return time === null || Number.isNaN(time) ? null : time;
 }

@@ -1,6 +1,6 @@
 import { getFullness, type Mount } from '../file-systems.ts';
 import type { FileEntry } from '../tabs/files.ts';
-import { type DeviceCounters, deviceRates } from '../tabs/network.ts';
+import { computeDeviceRates, type DeviceCounters } from '../tabs/network.ts';
 import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 
 /** Returns the usage of /var, or null if it is not mounted. Of several mounts there, the last is visible. */
@@ -11,13 +11,13 @@ export function toDiskMeter(mounts: readonly Mount[]): DiskMeter | null {
 }
 
 /** Matches network cards and bonds. Pod and VLAN devices would only count the same traffic again. */
-const uplinkNames = /^(?:bond|en|eth|wl|ib)[^.]*$/;
+const uplinkNamePattern = /^(?:bond|en|eth|wl|ib)[^.]*$/;
 
 const getTotalBytes = ({ received, sent }: DeviceCounters): number => received.bytes + sent.bytes;
 
 /** Compares the traffic since boot. A bond counts the traffic of its ports, and wins a tie with them. */
-function busiestLink(devices: readonly DeviceCounters[]): string | undefined {
-  const uplinks = devices.filter(({ device }) => uplinkNames.test(device));
+function findBusiestLink(devices: readonly DeviceCounters[]): string | undefined {
+  const uplinks = devices.filter(({ device }) => uplinkNamePattern.test(device));
   const candidates = uplinks.length > 0 ? uplinks : devices.filter(({ device }) => device !== 'lo');
   const weight = (one: DeviceCounters): number => getTotalBytes(one) * (one.device.startsWith('bond') ? 2 : 1);
   return candidates.toSorted((a, b) => weight(b) - weight(a))[0]?.device;
@@ -31,28 +31,28 @@ export interface TrafficSample {
 
 /** Returns null if the counters have decreased, as they do after a reboot. */
 export function toTrafficMeter(before: TrafficSample, now: TrafficSample): TrafficMeter | null {
-  const link = busiestLink(now.value);
+  const link = findBusiestLink(now.value);
   if (link === undefined) return null;
-  const { received = null, sent = null } = deviceRates(now, before).get(link) ?? {};
+  const { received = null, sent = null } = computeDeviceRates(now, before).get(link) ?? {};
   if (received === null || sent === null) return null;
   return { link, receivedBitsPerSecond: 8 * received, sentBitsPerSecond: 8 * sent };
 }
 
 /** On these hwmon chips (Intel, AMD and the thermal zones of ARM boards), `temp1` is the CPU. */
-export const isCpuChip = (name: string): boolean =>
+export const isCpuSensorChip = (name: string): boolean =>
   /^(?:coretemp|k10temp|zenpower|(?:cpu\d*|soc|package)[_-]thermal)$/.test(name);
 
 /** The most likely device comes first. AMD's sensor is function 3 of PCI device 18. */
-const cpuDevices = [/\/coretemp\./, /:00:18\.3\//, /\/thermal_zone\d+\//];
+const cpuSensorPathPatterns = [/\/coretemp\./, /:00:18\.3\//, /\/thermal_zone\d+\//];
 
 /** Reading each chip's name takes a separate talosctl process. */
 const maxProbedChips = 4;
 
 /** Ranks the entries of /sys/class/hwmon that may measure the CPU. Their numbers can change with each boot. */
-export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[] {
+export function listLikelyCpuChips(entries: readonly FileEntry[]): readonly string[] {
   const rank = ({ target }: FileEntry): number => {
-    const at = cpuDevices.findIndex((device) => device.test(target ?? ''));
-    return at === -1 ? cpuDevices.length : at;
+    const at = cpuSensorPathPatterns.findIndex((device) => device.test(target ?? ''));
+    return at === -1 ? cpuSensorPathPatterns.length : at;
   };
   return entries
     .filter(({ name, target }) => /^hwmon\d+$/.test(name) && !/\/nvme/.test(target ?? ''))
@@ -68,13 +68,13 @@ export function parseSensorCelsius(text: string): number | null {
 }
 
 /** A temperature within this margin of the critical limit counts as hot. */
-const hotMargin = 5;
+const hotMarginCelsius = 5;
 
 /** `critical` is the sensor's own limit, or null if it has none. */
 export function toTemperatureMeter(celsius: number, critical: number | null): TemperatureMeter {
   const margin = (critical ?? Number.POSITIVE_INFINITY) - celsius;
   return {
     celsius: Math.round(celsius),
-    heat: margin <= 0 ? 'critical' : margin <= hotMargin ? 'hot' : null,
+    heat: margin <= 0 ? 'critical' : margin <= hotMarginCelsius ? 'hot' : null,
   };
 }

@@ -1,16 +1,16 @@
-import { cpuSinceBoot } from '../cpu.ts';
-import type { Fullness } from '../file-systems.ts';
-import { lastValue } from '../loaded.ts';
+import { getCpuPercentSinceBoot } from '../cpu.ts';
+import type { FullnessLevel } from '../file-systems.ts';
+import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import type { PodUse } from '../tabs/pods.ts';
-import { type RecentLoad, recentColumns } from './recent.ts';
-import { emptySeries, keptMinutes, type Series, seriesColumns, unmeasuredMark } from './series.ts';
+import type { PodUsage } from '../tabs/pods.ts';
+import { buildRecentGraph, type RecentLoad } from './recent.ts';
+import { emptySeries, maxSeriesMinutes, type PercentSeries, toGraphColumns, unmeasuredMark } from './series.ts';
 
 /** The disk usage of /var. */
 export interface DiskMeter {
   readonly usedPercent: number;
   readonly totalBytes: number | null;
-  readonly fullness: Fullness;
+  readonly fullness: FullnessLevel;
 }
 
 export interface TemperatureMeter {
@@ -27,37 +27,37 @@ export interface TrafficMeter {
 }
 
 /** The current values of a node. Unknown ones are null. */
-export interface Gauges {
+export interface NodeGauges {
   readonly disk: DiskMeter | null;
   readonly temperature: TemperatureMeter | null;
   readonly traffic: TrafficMeter | null;
   /** The busiest pod comes first. */
-  readonly pods: readonly PodUse[] | null;
+  readonly pods: readonly PodUsage[] | null;
   readonly recent: RecentLoad | null;
 }
 
-export interface NodeMeters extends Gauges {
-  readonly cpu: Series;
-  readonly memory: Series;
+export interface NodeMeters extends NodeGauges {
+  readonly cpu: PercentSeries;
+  readonly memory: PercentSeries;
 }
 
 /** The data for the graphs and gauges on the first screen. */
-export interface Meters {
+export interface ClusterMeters {
   /** The minute in which every series ends. */
   readonly minute: number;
   /** This series has a value for each minute in which the cluster was watched. */
-  readonly watched: Series;
+  readonly watched: PercentSeries;
   readonly byAddress: Readonly<Record<string, NodeMeters>>;
 }
 
-export const noGauges: Gauges = { disk: null, temperature: null, traffic: null, pods: null, recent: null };
-const noNodeMeters: NodeMeters = { ...noGauges, cpu: emptySeries, memory: emptySeries };
-export const noMeters: Meters = { minute: 0, watched: emptySeries, byAddress: {} };
+export const emptyGauges: NodeGauges = { disk: null, temperature: null, traffic: null, pods: null, recent: null };
+const emptyNodeMeters: NodeMeters = { ...emptyGauges, cpu: emptySeries, memory: emptySeries };
+export const emptyMeters: ClusterMeters = { minute: 0, watched: emptySeries, byAddress: {} };
 
-export const getNodeMeters = ({ byAddress }: Meters, address: string): NodeMeters =>
-  (Object.hasOwn(byAddress, address) ? byAddress[address] : undefined) ?? noNodeMeters;
+export const getNodeMeters = ({ byAddress }: ClusterMeters, address: string): NodeMeters =>
+  (Object.hasOwn(byAddress, address) ? byAddress[address] : undefined) ?? emptyNodeMeters;
 
-export interface Graph {
+export interface LoadGraph {
   /** The values are percentages, with the newest last. A null is a gap. */
   readonly values: readonly (number | null)[];
   /** The time that the graph's full width covers. */
@@ -65,55 +65,55 @@ export interface Graph {
 }
 
 /** There are only a few steps, so that a graph seldom changes its scale. */
-const scales = [20, 10, 5, 2];
+const minutesPerColumnSteps = [20, 10, 5, 2];
 
 /** Picks the coarsest scale at which about half of the graph is filled. */
-function minutesPerColumn({ watched }: Meters, columns: number, maxMinutes: number): number {
-  const maxScale = Math.max(1, Math.floor(Math.min(maxMinutes, keptMinutes) / columns));
+function pickMinutesPerColumn({ watched }: ClusterMeters, columns: number, maxMinutes: number): number {
+  const maxScale = Math.max(1, Math.floor(Math.min(maxMinutes, maxSeriesMinutes) / columns));
   const isFilled = (scale: number): boolean => {
     const shown = watched.subarray(-scale * columns);
     return 2 * shown.filter((value) => value !== unmeasuredMark).length > shown.length;
   };
-  return [maxScale, ...scales.filter((scale) => scale < maxScale)].find(isFilled) ?? 1;
+  return [maxScale, ...minutesPerColumnSteps.filter((scale) => scale < maxScale)].find(isFilled) ?? 1;
 }
 
 /** All nodes get the same scale. */
 export function buildLoadGraph(
-  meters: Meters,
+  meters: ClusterMeters,
   address: string,
   name: 'cpu' | 'memory',
   columns: number,
-  maxMinutes = keptMinutes,
-): Graph {
+  maxMinutes = maxSeriesMinutes,
+): LoadGraph {
   if (columns < 1) return { values: [], minutes: 0 };
-  const scale = minutesPerColumn(meters, columns, maxMinutes);
-  const values = seriesColumns(getNodeMeters(meters, address)[name], meters.minute, columns, scale);
+  const scale = pickMinutesPerColumn(meters, columns, maxMinutes);
+  const values = toGraphColumns(getNodeMeters(meters, address)[name], meters.minute, columns, scale);
   return { values, minutes: scale * columns };
 }
 
 /** Uses the per-minute values once they fill half of the graph, and the per-second values until then. */
 export function buildLargeLoadGraph(
-  meters: Meters,
+  meters: ClusterMeters,
   address: string,
   name: 'cpu' | 'memory',
   columns: number,
-): { readonly values: Graph['values']; readonly seconds: number } {
+): { readonly values: LoadGraph['values']; readonly seconds: number } {
   const { values, minutes } = buildLoadGraph(meters, address, name, columns);
   const { recent } = getNodeMeters(meters, address);
   const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
-  return isFilled || recent === null ? { values, seconds: 60 * minutes } : recentColumns(recent, name, columns);
+  return isFilled || recent === null ? { values, seconds: 60 * minutes } : buildRecentGraph(recent, name, columns);
 }
 
 /** If there is only one sample so far, the value is the average since boot and `isRough` is true. */
-export function cpuFigure({ shown, facts }: NodeRecord): { percent: number; isRough: boolean } | null {
+export function getDisplayedCpu({ shown, facts }: NodeRecord): { percent: number; isRough: boolean } | null {
   if (shown.cpuPercent !== null) return { percent: shown.cpuPercent, isRough: false };
-  const sample = lastValue(facts.cpu);
-  const percent = sample && cpuSinceBoot(sample);
+  const sample = getLastValue(facts.cpu);
+  const percent = sample && getCpuPercentSinceBoot(sample);
   return percent === null ? null : { percent, isRough: true };
 }
 
 /** Describes which meters are on the screen, and therefore worth reading. */
-export interface WantedMeters {
+export interface VisibleMeters {
   /** The nodes whose /var usage and temperature are shown in the table. */
   readonly rows: readonly string[];
   /** The node that the card shows. */

@@ -1,4 +1,11 @@
-import { emptySeries, fillNewest, keptMinutes, type Series, seriesColumns, shiftSeries } from './series.ts';
+import {
+  emptySeries,
+  fillNewestGaps,
+  maxSeriesMinutes,
+  type PercentSeries,
+  shiftSeries,
+  toGraphColumns,
+} from './series.ts';
 
 /** The load of a node with one value per second. The graphs use it until there are enough minutes to fill them. */
 export interface RecentLoad {
@@ -6,8 +13,8 @@ export interface RecentLoad {
   readonly second: number;
   /** The number of seconds in the series that come after the first measurement. */
   readonly seconds: number;
-  readonly cpu: Series;
-  readonly memory: Series;
+  readonly cpu: PercentSeries;
+  readonly memory: PercentSeries;
 }
 
 /** The load since the previous sample, in percent. */
@@ -18,7 +25,7 @@ export interface LoadSample {
   readonly memory: number;
 }
 
-const keptSeconds = keptMinutes;
+const maxRetainedSeconds = maxSeriesMinutes;
 /** A longer pause between two samples, e.g. a suspend, starts the graph again. */
 const maxPauseSeconds = 120;
 
@@ -26,25 +33,26 @@ export function withLoadSample(before: RecentLoad | null, { at, cpu, memory }: L
   const second = Math.floor(at / 1000);
   const passed = before ? second - before.second : -1;
   if (before && passed === 0) return before;
-  const kept = passed > 0 && passed <= maxPauseSeconds ? before : null;
-  const added = kept ? passed : 1;
-  const extend = (series: Series, value: number): Series => fillNewest(shiftSeries(series, added), value, added);
+  const previous = passed > 0 && passed <= maxPauseSeconds ? before : null;
+  const added = previous ? passed : 1;
+  const extend = (series: PercentSeries, value: number): PercentSeries =>
+    fillNewestGaps(shiftSeries(series, added), value, added);
   return {
     second,
-    seconds: Math.min(keptSeconds, (kept?.seconds ?? 0) + added),
-    cpu: extend(kept?.cpu ?? emptySeries, cpu),
-    memory: extend(kept?.memory ?? emptySeries, memory),
+    seconds: Math.min(maxRetainedSeconds, (previous?.seconds ?? 0) + added),
+    cpu: extend(previous?.cpu ?? emptySeries, cpu),
+    memory: extend(previous?.memory ?? emptySeries, memory),
   };
 }
 
-const scales = [8, 4, 2];
+const secondsPerColumnSteps = [8, 4, 2];
 
 /** Returns the graph's columns at the coarsest scale that the samples fill, and the time that they cover. */
-export function recentColumns(
+export function buildRecentGraph(
   recent: RecentLoad,
   name: 'cpu' | 'memory',
   columns: number,
 ): { readonly values: readonly (number | null)[]; readonly seconds: number } {
-  const scale = scales.find((one) => one * columns <= recent.seconds) ?? 1;
-  return { values: seriesColumns(recent[name], recent.second, columns, scale), seconds: scale * columns };
+  const scale = secondsPerColumnSteps.find((one) => one * columns <= recent.seconds) ?? 1;
+  return { values: toGraphColumns(recent[name], recent.second, columns, scale), seconds: scale * columns };
 }

@@ -1,12 +1,20 @@
-import type { Nodes } from '../inventory.ts';
-import { isSilent, type NodeRecord } from '../node.ts';
-import { memoryPercent } from '../steady.ts';
-import { type Gauges, getNodeMeters, type Meters, type NodeMeters, noGauges } from './meters.ts';
-import { awayMark, fillFrom, fillNewest, type Series, shiftSeries, toEpochMinute, unmeasuredMark } from './series.ts';
+import type { NodeInventory } from '../inventory.ts';
+import { isUnresponsive, type NodeRecord } from '../node.ts';
+import { getMemoryPercent } from '../steady.ts';
+import { type ClusterMeters, emptyGauges, getNodeMeters, type NodeGauges, type NodeMeters } from './meters.ts';
+import {
+  fillGapsFrom,
+  fillNewestGaps,
+  outageMark,
+  type PercentSeries,
+  shiftSeries,
+  toEpochMinute,
+  unmeasuredMark,
+} from './series.ts';
 
 /** The state of the cluster at one tick of the clock. */
-export interface MeterStep {
-  readonly nodes: Nodes;
+export interface MeterTick {
+  readonly nodes: NodeInventory;
   /** The time is in epoch milliseconds. */
   readonly clock: number;
   /** A reading older than this, e.g. after a suspend, is not recorded. */
@@ -15,69 +23,69 @@ export interface MeterStep {
   readonly canSee: boolean;
 }
 
-const isEmpty = (series: Series): boolean => series.every((value) => value === unmeasuredMark);
+const isSeriesEmpty = (series: PercentSeries): boolean => series.every((value) => value === unmeasuredMark);
 
 /** Shifts all series to end in another minute, and drops the nodes that have no history left. */
-function movedTo(meters: Meters, minute: number): Meters {
+function shiftMeters(meters: ClusterMeters, minute: number): ClusterMeters {
   const by = minute - meters.minute;
   if (by === 0) return meters;
   const moved = Object.entries(meters.byAddress).flatMap(([address, one]) => {
     const [cpu, memory] = [shiftSeries(one.cpu, by), shiftSeries(one.memory, by)];
-    return isEmpty(cpu) && isEmpty(memory) ? [] : [[address, { ...one, cpu, memory }] as const];
+    return isSeriesEmpty(cpu) && isSeriesEmpty(memory) ? [] : [[address, { ...one, cpu, memory }] as const];
   });
   return { minute, watched: shiftSeries(meters.watched, by), byAddress: Object.fromEntries(moved) };
 }
 
 /** Each value is a percentage or one of the marks. */
-function sampleNode(node: NodeRecord, { clock, freshMs, canSee }: MeterStep): { cpu: number; memory: number } {
-  if (canSee && isSilent(node)) return { cpu: awayMark, memory: awayMark };
+function sampleNode(node: NodeRecord, { clock, freshMs, canSee }: MeterTick): { cpu: number; memory: number } {
+  if (canSee && isUnresponsive(node)) return { cpu: outageMark, memory: outageMark };
   const { cpu, memory } = node.facts;
-  const isAnswering = canSee && node.contact.state === 'answering';
-  const isFresh = (at: number): boolean => isAnswering && clock - at <= freshMs;
+  const isResponding = canSee && node.contact.state === 'answering';
+  const isFresh = (at: number): boolean => isResponding && clock - at <= freshMs;
   const hasCpu = cpu.status === 'ok' && isFresh(cpu.at);
   // An unchanged memory value keeps the time of its first reading, but is read as often as the CPU.
   const hasMemory = memory.status === 'ok' && (hasCpu || isFresh(memory.at));
   return {
     cpu: (hasCpu ? node.cpuPercent : null) ?? unmeasuredMark,
-    memory: hasMemory ? memoryPercent(memory.value) : unmeasuredMark,
+    memory: hasMemory ? getMemoryPercent(memory.value) : unmeasuredMark,
   };
 }
 
-function withNodes(meters: Meters, changed: readonly (readonly [string, NodeMeters])[]): Meters {
+function withNodeMeters(meters: ClusterMeters, changed: readonly (readonly [string, NodeMeters])[]): ClusterMeters {
   if (changed.length === 0) return meters;
   return { ...meters, byAddress: { ...meters.byAddress, ...Object.fromEntries(changed) } };
 }
 
 /** Records each node's first value of the current minute. Returns the same object if there is nothing new. */
-export function recordMeters(before: Meters, step: MeterStep): Meters {
-  const meters = movedTo(before, toEpochMinute(step.clock));
+export function recordMeters(before: ClusterMeters, step: MeterTick): ClusterMeters {
+  const meters = shiftMeters(before, toEpochMinute(step.clock));
   // A tick takes a little more than a minute, so it sometimes advances by two.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {
     const [old, values] = [getNodeMeters(meters, node.address), sampleNode(node, step)];
-    const cpu = fillNewest(old.cpu, values.cpu, minutes);
-    const memory = fillNewest(old.memory, values.memory, minutes);
+    const cpu = fillNewestGaps(old.cpu, values.cpu, minutes);
+    const memory = fillNewestGaps(old.memory, values.memory, minutes);
     return cpu === old.cpu && memory === old.memory ? [] : [[node.address, { ...old, cpu, memory }] as const];
   });
   if (changed.length === 0) return meters;
-  return { ...withNodes(meters, changed), watched: fillNewest(meters.watched, 0, minutes) };
+  return { ...withNodeMeters(meters, changed), watched: fillNewestGaps(meters.watched, 0, minutes) };
 }
 
 /** Adds the series of an earlier session. Values from the current session take precedence. */
-export function withPastMeters(meters: Meters, past: Meters): Meters {
-  const { watched, byAddress } = movedTo(past, meters.minute);
+export function withPastMeters(meters: ClusterMeters, past: ClusterMeters): ClusterMeters {
+  const { watched, byAddress } = shiftMeters(past, meters.minute);
   const changed = Object.entries(byAddress).map(([address, { cpu, memory }]) => {
     const now = getNodeMeters(meters, address);
-    return [address, { ...now, cpu: fillFrom(now.cpu, cpu), memory: fillFrom(now.memory, memory) }] as const;
+    return [address, { ...now, cpu: fillGapsFrom(now.cpu, cpu), memory: fillGapsFrom(now.memory, memory) }] as const;
   });
-  return { ...withNodes(meters, changed), watched: fillFrom(meters.watched, watched) };
+  return { ...withNodeMeters(meters, changed), watched: fillGapsFrom(meters.watched, watched) };
 }
 
 /** Lets a machine keep its graphs when its address changes. `moved` maps old addresses to new ones. */
-export function withMovedMeters(meters: Meters, moved: Readonly<Record<string, string>>): Meters {
+export function withMovedMeters(meters: ClusterMeters, moved: Readonly<Record<string, string>>): ClusterMeters {
   const past = Object.entries(meters.byAddress).flatMap(([address, one]) => {
     const to = moved[address];
-    return to === undefined ? [] : [[to, { ...one, ...noGauges }] as const];
+    return to === undefined ? [] : [[to, { ...one, ...emptyGauges }] as const];
   });
   const staying = Object.entries(meters.byAddress).filter(([address]) => moved[address] === undefined);
   return withPastMeters(
@@ -86,5 +94,5 @@ export function withMovedMeters(meters: Meters, moved: Readonly<Record<string, s
   );
 }
 
-export const withGauges = (meters: Meters, address: string, gauges: Partial<Gauges>): Meters =>
-  withNodes(meters, [[address, { ...getNodeMeters(meters, address), ...gauges }]]);
+export const withGauges = (meters: ClusterMeters, address: string, gauges: Partial<NodeGauges>): ClusterMeters =>
+  withNodeMeters(meters, [[address, { ...getNodeMeters(meters, address), ...gauges }]]);

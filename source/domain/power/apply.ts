@@ -1,93 +1,99 @@
-import { applyCommand, type ConfigChangeStatus, type Method, type NodeChange, trialWith } from '../apply/change.ts';
-import { podsChangedBy } from '../apply/derived.ts';
+import {
+  type ApplyMethod,
+  buildApplyConfigCommand,
+  type ConfigChangeStatus,
+  getTrialSeconds,
+  type NodeConfigChange,
+} from '../apply/change.ts';
+import { listAffectedStaticPods } from '../apply/derived.ts';
 import { talosTuiLine } from '../command-line.ts';
-import type { Difference } from '../drift/difference.ts';
-import { trialText } from '../duration.ts';
-import { nodeName, roleOfNode } from '../node.ts';
-import { finding } from '../preflight/finding.ts';
+import type { ConfigDifference } from '../drift/difference.ts';
+import { formatTrialDuration } from '../duration.ts';
+import { getNodeRole, nodeName } from '../node.ts';
+import { makeFinding } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import { counted, joinFirst, listed } from '../words.ts';
-import type { Going } from './going-down.ts';
-import type { Afterwards, ApplyTask, PowerTask } from './types.ts';
+import { formatNameList, joinFirst, pluralize } from '../words.ts';
+import type { NodeGoingDown } from './going-down.ts';
+import type { ApplyTask, FollowUpStep, PowerTask } from './types.ts';
 
 /** A staged configuration takes effect through a separate reboot step, with a drain. */
-export const rebootOfStaged = { kind: 'reboot', mode: 'default', drain: true } as const satisfies PowerTask;
+export const stagedRebootTask = { kind: 'reboot', mode: 'default', drain: true } as const satisfies PowerTask;
 
 /** If more nodes share a finding, only their number is shown. */
 const maxListedNodes = 5;
 /** This limits the list of fields that stay on a node. The JSON output has all of them. */
 const maxListedFields = 12;
 
-const reading: ConfigChangeStatus = { kind: 'reading' };
+const pendingChangeStatus: ConfigChangeStatus = { kind: 'reading' };
 
 /** Returns the status of a node's new configuration. */
-export const changeOn = ({ survey }: PlanInput, address: string): ConfigChangeStatus =>
-  survey.changes?.[address] ?? reading;
+export const getChangeStatus = ({ survey }: PlanInput, address: string): ConfigChangeStatus =>
+  survey.changes?.[address] ?? pendingChangeStatus;
 
 /** Returns the paths of the fields that only the node has, and that it keeps. */
-export function staysOn(status: ConfigChangeStatus): readonly string[] {
+export function listRetainedFields(status: ConfigChangeStatus): readonly string[] {
   if (status.kind === 'ready') return status.change.stays ?? [];
   return (status.kind === 'left out' && status.stays) || [];
 }
 
-export const removalsIn = ({ differences }: NodeChange): readonly Difference[] =>
+export const listRemovals = ({ differences }: NodeConfigChange): readonly ConfigDifference[] =>
   differences.filter(({ folder }) => folder === undefined);
 
-export function methodOn(input: PlanInput, address: string): Method | null {
-  const status = changeOn(input, address);
+export function getApplyMethod(input: PlanInput, address: string): ApplyMethod | null {
+  const status = getChangeStatus(input, address);
   return status.kind === 'ready' ? status.change.method : null;
 }
 
 /** Returns true if the task applies a configuration without a reboot. Only a staged one needs a reboot. */
-export const staysUp = (input: PlanInput, { kind }: PowerTask, address: string): boolean =>
-  kind === 'apply' && methodOn(input, address) !== 'staged';
+export const isRebootFree = (input: PlanInput, { kind }: PowerTask, address: string): boolean =>
+  kind === 'apply' && getApplyMethod(input, address) !== 'staged';
 
 /** A Kubernetes upgrade is excluded, because it has its own rule for each of its steps. */
-export function stopsApiServer(input: PlanInput, task: PowerTask, { record }: Going): boolean {
-  const role = roleOfNode(record);
+export function isStoppingApiServer(input: PlanInput, task: PowerTask, { record }: NodeGoingDown): boolean {
+  const role = getNodeRole(record);
   if (role === 'worker' || (task.kind === 'apply' && task.upgrade)) return false;
-  if (!staysUp(input, task, record.address)) return true;
-  const status = changeOn(input, record.address);
-  return status.kind === 'ready' && podsChangedBy(status.change, role).includes('control plane');
+  if (!isRebootFree(input, task, record.address)) return true;
+  const status = getChangeStatus(input, record.address);
+  return status.kind === 'ready' && listAffectedStaticPods(status.change, role).includes('control plane');
 }
 
-function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): number {
-  const status = changeOn(input, address);
+function getNodeTrialSeconds(input: PlanInput, { trial }: ApplyTask, address: string): number {
+  const status = getChangeStatus(input, address);
   const node = input.nodes.find((one) => one.address === address);
   if (status.kind !== 'ready' || !node) return trial;
-  return trialWith(trial, podsChangedBy(status.change, roleOfNode(node)));
+  return getTrialSeconds(trial, listAffectedStaticPods(status.change, getNodeRole(node)));
 }
 
 /** Returns null while the new configuration is not ready. */
-export function applyCommandFor(input: PlanInput, task: ApplyTask, address: string): readonly string[] | null {
-  const method = methodOn(input, address);
-  return method === null ? null : applyCommand(method, trialOn(input, task, address));
+export function buildNodeApplyCommand(input: PlanInput, task: ApplyTask, address: string): readonly string[] | null {
+  const method = getApplyMethod(input, address);
+  return method === null ? null : buildApplyConfigCommand(method, getNodeTrialSeconds(input, task, address));
 }
 
-const ways: Readonly<Record<Method, (task: ApplyTask) => string>> = {
+const describersByMethod: Readonly<Record<ApplyMethod, (task: ApplyTask) => string>> = {
   trial: ({ trial, upgrade }) =>
     upgrade
-      ? `one image at a time; each reverts within ${trialText(trial)} unless it is healthy`
-      : `on trial for ${trialText(trial)}; reverts automatically unless you keep it`,
+      ? `one image at a time; each reverts within ${formatTrialDuration(trial)} unless it is healthy`
+      : `on trial for ${formatTrialDuration(trial)}; reverts automatically unless you keep it`,
   staged: () => 'staged for a reboot with a drain, which asks for its own confirmation',
   written: () => 'without a trial: only an upgrade or installation uses it',
 };
 
 /** Returns a sentence on how the configuration is applied, followed by one for each change. */
-export function applyDoes(input: PlanInput, task: ApplyTask, address: string): readonly string[] {
-  const status = changeOn(input, address);
+export function describeApplySteps(input: PlanInput, task: ApplyTask, address: string): readonly string[] {
+  const status = getChangeStatus(input, address);
   if (status.kind !== 'ready') return [];
   const { lines, method } = status.change;
-  const { length } = removalsIn(status.change);
-  const removals = length === 0 ? '' : ` (${counted(length, 'removal')})`;
-  const trial = trialOn(input, task, address);
-  const methodText = `${ways[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
-  return [`${counted(lines.length, 'change')}${removals}, ${methodText}`, ...lines];
+  const { length } = listRemovals(status.change);
+  const removals = length === 0 ? '' : ` (${pluralize(length, 'removal')})`;
+  const trial = getNodeTrialSeconds(input, task, address);
+  const methodText = `${describersByMethod[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
+  return [`${pluralize(lines.length, 'change')}${removals}, ${methodText}`, ...lines];
 }
 
 /** Which follow-up is safe after a Kubernetes upgrade depends on what is staged or on trial. */
-export const afterKubernetes: readonly Afterwards[] = [
+export const kubernetesUpgradeFollowUps: readonly FollowUpStep[] = [
   {
     address: null,
     words:
@@ -99,38 +105,38 @@ export const afterKubernetes: readonly Afterwards[] = [
 export function configurationFindings(
   input: PlanInput,
   addresses: readonly string[],
-  going: readonly Going[],
+  going: readonly NodeGoingDown[],
 ): readonly Finding[] {
-  const standings = addresses.map((address) => ({ address, standing: changeOn(input, address) }));
-  const left = standings.flatMap(({ address, standing: status }) =>
+  const statuses = addresses.map((address) => ({ address, standing: getChangeStatus(input, address) }));
+  const left = statuses.flatMap(({ address, standing: status }) =>
     status.kind === 'left out' ? [{ address, reason: status.reason }] : [],
   );
-  const kept = standings.flatMap(({ address, standing: status }) => {
-    const stays = staysOn(status);
+  const retained = statuses.flatMap(({ address, standing: status }) => {
+    const stays = listRetainedFields(status);
     const named = joinFirst(stays, maxListedFields);
     return stays.length > 0 ? [{ address, reason: `not in the folder, and stays: ${named}` }] : [];
   });
   const own = going.flatMap(({ record: { address }, name }): readonly Finding[] => {
-    const status = changeOn(input, address);
+    const status = getChangeStatus(input, address);
     if (status.kind === 'blocked') {
-      return [finding('blocked', `${name}: ${status.reason}`, status.remedy, { address })];
+      return [makeFinding('blocked', `${name}: ${status.reason}`, status.remedy, { address })];
     }
     if (status.kind !== 'ready') return [];
-    return status.change.notes.map((note) => finding('warning', `${name}: ${note}`, null, { address }));
+    return status.change.notes.map((note) => makeFinding('warning', `${name}: ${note}`, null, { address }));
   });
   return [
     ...own,
     ...(input.survey.upgradeFindings ?? []),
-    ...sharedFindings(input, left),
-    ...sharedFindings(input, kept, howToRemove()),
+    ...groupFindingsByReason(input, left),
+    ...groupFindingsByReason(input, retained, removeFieldsRemedy()),
   ];
 }
 
-const howToRemove = (): string =>
+const removeFieldsRemedy = (): string =>
   `to remove it, set "only on the node" to remove, or run: ${talosTuiLine('apply', '--remove')}`;
 
 /** Nodes with the same reason share one finding, because there may be hundreds. */
-function sharedFindings(
+function groupFindingsByReason(
   { nodes }: PlanInput,
   reasons: readonly { readonly address: string; readonly reason: string }[],
   remedy: string | null = null,
@@ -140,11 +146,11 @@ function sharedFindings(
       const node = nodes.find((one) => one.address === address);
       return node ? nodeName(node) : address;
     });
-    const who = names.length > maxListedNodes ? counted(names.length, 'node') : listed(names);
-    return finding('warning', `${who}: ${reason}`, remedy);
+    const subject = names.length > maxListedNodes ? pluralize(names.length, 'node') : formatNameList(names);
+    return makeFinding('warning', `${subject}: ${reason}`, remedy);
   });
 }
 
 /** Returns the first node whose new configuration is still being prepared, or null. */
-export const unreadChange = (input: PlanInput, going: readonly Going[]): Going | null =>
-  going.find(({ record: { address } }) => changeOn(input, address).kind === 'reading') ?? null;
+export const findPendingChangeNode = (input: PlanInput, going: readonly NodeGoingDown[]): NodeGoingDown | null =>
+  going.find(({ record: { address } }) => getChangeStatus(input, address).kind === 'reading') ?? null;

@@ -1,45 +1,45 @@
 import type { Failure } from '../failure.ts';
-import { getLoadError, lastValue } from '../loaded.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
 import { nodeName } from '../node.ts';
-import type { StoppingServer } from '../preflight/api-servers.ts';
+import type { StoppingControlPlane } from '../preflight/api-servers.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
-import { heldEvictions } from '../preflight/evictions.ts';
-import { finding } from '../preflight/finding.ts';
-import { filterNodesWithFinding, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
+import { listRefusedEvictions } from '../preflight/evictions.ts';
+import { makeFinding } from '../preflight/finding.ts';
+import { checkUnmovablePods, filterNodesWithFinding, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
-import { counted, listed } from '../words.ts';
-import { staysUp, stopsApiServer } from './apply.ts';
-import { decideDrain, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
-import { drainsForKubelet } from './outages.ts';
-import { type PowerTask, wipesEphemeral, wipesTalos } from './types.ts';
+import { formatNameList, pluralize } from '../words.ts';
+import { isRebootFree, isStoppingApiServer } from './apply.ts';
+import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
+import { isDrainedForKubelet } from './outages.ts';
+import { isEphemeralWiped, isSystemDiskWiped, type PowerTask } from './types.ts';
 
 /** Says what a warning of the quorum rule means for this task. */
 export function describeQuorumWarning(
   input: PlanInput,
   task: PowerTask,
-  { record: { address }, endsCluster }: Going,
+  { record: { address }, endsCluster }: NodeGoingDown,
   warning: string,
 ): readonly Finding[] {
-  if (staysUp(input, task, address)) return [];
-  const isWipedOut = endsCluster && task.kind === 'reset' && wipesEphemeral(task);
+  if (isRebootFree(input, task, address)) return [];
+  const isWipedOut = endsCluster && task.kind === 'reset' && isEphemeralWiped(task);
   const reason = isWipedOut ? 'the only etcd member, so all etcd data is permanently lost' : warning;
-  return [finding('warning', reason, null, { address })];
+  return [makeFinding('warning', reason, null, { address })];
 }
 
 /** Cases without a quorum are skipped, because no API server works then and the etcd checks report that. */
-export function stoppingServers(
+export function listStoppingApiServers(
   input: PlanInput,
   task: PowerTask,
-  going: readonly Going[],
-  gone: readonly Gone[],
-): readonly StoppingServer[] {
+  going: readonly NodeGoingDown[],
+  gone: readonly NodeTakenDown[],
+): readonly StoppingControlPlane[] {
   return going.flatMap((one, index) => {
-    if (!stopsApiServer(input, task, one) || input.etcd.memberCount === 1) return [];
+    if (!isStoppingApiServer(input, task, one) || input.etcd.memberCount === 1) return [];
     const { unknown, breaks } = findEtcdBlockers(input.etcd, one.loss);
     if (unknown !== null || breaks !== null) return [];
-    const earlier = losesMember(task) ? going.slice(0, index).map(({ record }) => record) : [];
+    const earlier = isEtcdMemberLost(task) ? going.slice(0, index).map(({ record }) => record) : [];
     const addresses = [...gone, ...earlier].map(({ address }) => address);
     return [{ address: one.record.address, name: one.name, gone: addresses }];
   });
@@ -49,57 +49,59 @@ export function stoppingServers(
 function drainFindings(
   report: KubernetesReport,
   task: PowerTask,
-  { record: { address }, name }: Going,
+  { record: { address }, name }: NodeGoingDown,
   own: string,
 ): readonly Finding[] {
-  const [first] = heldEvictions(report, own);
-  const stuck = stuckFindings(report, { name, address, kubernetes: own });
+  const [first] = listRefusedEvictions(report, own);
+  const stuck = checkUnmovablePods(report, { name, address, kubernetes: own });
   if (!first) return stuck;
-  const end = drainsItself(task)
+  const end = isSelfDraining(task)
     ? 'the drain waits, and then the run stops and asks'
     : 'the drain waits and then times out';
   const reason = `disruption budget ${first.budget} blocks the eviction of ${first.pod} from ${name}: ${end}`;
-  return [finding('warning', reason, first.remedy, { address }), ...stuck];
+  return [makeFinding('warning', reason, first.remedy, { address }), ...stuck];
 }
 
 /** Reports what would block the drain before a kubelet upgrade, during which the node stays up. */
-export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
-  const report = lastValue(input.survey.cluster.kubernetes);
-  if (!report || !drainsForKubelet(input, task, going)) return [];
-  return drainFindings(report, task, going, kubernetesName(input, { ...going, address: going.record.address }));
+export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
+  const report = getLastValue(input.survey.cluster.kubernetes);
+  if (!report || !isDrainedForKubelet(input, task, going)) return [];
+  return drainFindings(report, task, going, getKubernetesNodeName(input, { ...going, address: going.record.address }));
 }
 
 /** Only os:admin gets the kubeconfig, so for any other role that is the reason, whatever the error says. */
-function deniedKubeconfig(input: PlanInput): Failure | null {
+function getKubeconfigDenial(input: PlanInput): Failure | null {
   const message = findPermissionBlocker(input, 'kubeconfig');
   return message === null ? null : { kind: 'permission', message, hint: 'use a talosconfig with os:admin' };
 }
 
 /** Reports what happens to the node's pods, and what could not be checked. */
-export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
+export function podImpactFindings(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const { record, name } = going;
   const about = { address: record.address };
   const drain = decideDrain(input, task, going);
   const kubernetes = input.survey.cluster.kubernetes;
-  const report = lastValue(kubernetes);
-  const own = lastValue(record.facts.kubernetes)?.name ?? nodeName(record);
+  const report = getLastValue(kubernetes);
+  const own = getLastValue(record.facts.kubernetes)?.name ?? nodeName(record);
   const pods = report?.evictable[own] ?? 0;
   const error = getLoadError(kubernetes);
-  const denied = deniedKubeconfig(input);
+  const denied = getKubeconfigDenial(input);
   return [
-    ...(drain.blocker === null ? [] : [finding('warning', `${name} is not drained: ${drain.blocker}`, null, about)]),
+    ...(drain.blocker === null
+      ? []
+      : [makeFinding('warning', `${name} is not drained: ${drain.blocker}`, null, about)]),
     ...(!drain.isDrained && pods > 0
       ? [
-          finding(
+          makeFinding(
             'warning',
-            `${counted(pods, 'pod')} on ${name} ${pods === 1 ? 'stops' : 'stop'} with it, and disruption budgets are ignored`,
+            `${pluralize(pods, 'pod')} on ${name} ${pods === 1 ? 'stops' : 'stop'} with it, and disruption budgets are ignored`,
             null,
             about,
           ),
         ]
       : []),
     ...(drain.isDrained && report ? drainFindings(report, task, going, own) : []),
-    ...(error && drain.blocker === null ? [unreachedFinding(task, going, denied ?? error, drain.isDrained)] : []),
+    ...(error && drain.blocker === null ? [apiUnreachableFinding(task, going, denied ?? error, drain.isDrained)] : []),
   ];
 }
 
@@ -107,19 +109,19 @@ export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Goi
  * The node may still reach the Kubernetes API even if we cannot. If it cannot either, Talos aborts a shutdown but
  * continues a reset (v1alpha1_sequencer.go).
  */
-function unreachedFinding(
+function apiUnreachableFinding(
   task: PowerTask,
-  { record: { address }, name }: Going,
+  { record: { address }, name }: NodeGoingDown,
   { kind, message, hint }: Failure,
   isDrained: boolean,
 ): Finding {
   const reason = `could not check the pods on ${name}: ${message}`;
-  if (!isDrained || !drainsItself(task) || kind === 'permission') {
-    return finding('warning', reason, hint, { address });
+  if (!isDrained || !isSelfDraining(task) || kind === 'permission') {
+    return makeFinding('warning', reason, hint, { address });
   }
   const isShutdown = task.kind === 'shutdown';
   const end = isShutdown ? 'does not shut down' : 'is wiped anyway';
-  return finding(
+  return makeFinding(
     'warning',
     `${reason}; it drains itself, and ${end} if it cannot reach Kubernetes either`,
     isShutdown ? 'if Kubernetes is down, choose force, which skips the drain' : hint,
@@ -128,18 +130,18 @@ function unreachedFinding(
 }
 
 /** Warns about other nodes that are not Ready, because they cannot take the evicted pods. */
-export function readyFindings(input: PlanInput, going: readonly Going[]): readonly Finding[] {
+export function unreadyNodeFindings(input: PlanInput, going: readonly NodeGoingDown[]): readonly Finding[] {
   const others = input.nodes
     .filter((node) => !going.some(({ record }) => record === node))
     .map((node) => ({ address: node.address, name: nodeName(node) }));
   const unready = filterNodesWithFinding(others, 'kubernetes', input);
   if (unready.length === 0) return [];
-  const names = listed(unready.map(({ name }) => name));
-  return [finding('warning', `not ready in Kubernetes: ${names}`, 'check them first')];
+  const names = formatNameList(unready.map(({ name }) => name));
+  return [makeFinding('warning', `not ready in Kubernetes: ${names}`, 'check them first')];
 }
 
 /** Reports contradictions and risks in the choice of what to wipe. */
-export function wipeFindings(task: PowerTask, going: readonly Going[]): readonly Finding[] {
+export function wipeOptionFindings(task: PowerTask, going: readonly NodeGoingDown[]): readonly Finding[] {
   if (task.kind !== 'reset') return [];
   const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !endsCluster);
   const member = leavesMember ? ', and its etcd member stays in the list' : '';
@@ -147,11 +149,11 @@ export function wipeFindings(task: PowerTask, going: readonly Going[]): readonly
   const bad = userDisks.filter((disk) => !/^\/dev\/[A-Za-z0-9/_.:-]+$/.test(disk));
   return [
     ...(wipeMode === 'user-disks' && userDisks.length === 0
-      ? [finding('blocked', 'only user disks will be wiped, but none is set', 'set their devices, e.g. /dev/sdb')]
+      ? [makeFinding('blocked', 'only user disks will be wiped, but none is set', 'set their devices, e.g. /dev/sdb')]
       : []),
     ...(wipeMode === 'system-disk' && userDisks.length > 0
       ? [
-          finding(
+          makeFinding(
             'blocked',
             'user disks are set, but only the system disk will be wiped',
             'choose all, or remove the user disks',
@@ -159,22 +161,22 @@ export function wipeFindings(task: PowerTask, going: readonly Going[]): readonly
         ]
       : []),
     ...(wipeMode === 'user-disks' && labels.length > 0
-      ? [finding('blocked', 'system disk partitions are set, but only user disks will be wiped', null)]
+      ? [makeFinding('blocked', 'system disk partitions are set, but only user disks will be wiped', null)]
       : []),
     ...bad.map((disk) =>
-      finding('blocked', `${JSON.stringify(disk)} is not a device path`, 'use a path like /dev/sdb'),
+      makeFinding('blocked', `${JSON.stringify(disk)} is not a device path`, 'use a path like /dev/sdb'),
     ),
-    ...(wipesTalos(task) && reboot
+    ...(isSystemDiskWiped(task) && reboot
       ? [
-          finding(
+          makeFinding(
             'warning',
             'Talos itself is wiped from the disk, so the machine boots only from the network, an ISO or an image',
             'to keep Talos on the disk, choose STATE and EPHEMERAL',
           ),
         ]
       : []),
-    ...(wipesEphemeral(task) && !task.graceful
-      ? [finding('warning', `not graceful: nothing is drained${member}`, null)]
+    ...(isEphemeralWiped(task) && !task.graceful
+      ? [makeFinding('warning', `not graceful: nothing is drained${member}`, null)]
       : []),
   ];
 }

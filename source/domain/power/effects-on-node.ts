@@ -1,24 +1,24 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { lastValue } from '../loaded.ts';
-import { isFrom } from '../minors.ts';
-import { drainWaits } from '../preflight/drain-waits.ts';
+import { getLastValue } from '../loaded.ts';
+import { isAtLeastMinor } from '../minors.ts';
+import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { applyDoes } from './apply.ts';
-import { decideDrain, type Going } from './going-down.ts';
-import { rollbackDoes } from './rollback.ts';
+import { describeApplySteps } from './apply.ts';
+import { decideDrain, type NodeGoingDown } from './going-down.ts';
+import { describeRollback } from './rollback.ts';
 import {
-  comesBack,
+  isEphemeralWiped,
+  isRejoiningAfterReset,
+  isStateWiped,
+  isSystemDiskWiped,
   type PowerCommandTask,
   type PowerTask,
-  type Reset,
-  wipesEphemeral,
-  wipesState,
-  wipesTalos,
+  type ResetTask,
 } from './types.ts';
 
 /** 30 minutes is also talosctl's default. It is passed explicitly so that users see it. */
-const waiting = ['--wait', '--timeout', '30m'];
+const waitFlags = ['--wait', '--timeout', '30m'];
 
 interface PowerCommandInput {
   /** If the version is unknown (null), only flags that every talosctl has are used. */
@@ -31,35 +31,35 @@ interface PowerCommandInput {
  * `rollback` has no flags and does not wait. A reset's flags are always passed, because by default it powers off, wipes
  * everything and leaves gracefully (cmd/talosctl/cmd/talos/reset.go).
  */
-export function powerCommand(task: PowerCommandTask, input: PowerCommandInput): readonly string[] {
+export function buildPowerCommand(task: PowerCommandTask, input: PowerCommandInput): readonly string[] {
   switch (task.kind) {
     case 'reboot':
-      return rebootCommand(task.mode, input);
+      return buildRebootCommand(task.mode, input);
     case 'shutdown':
-      return ['shutdown', ...waiting, ...(task.force ? ['--force'] : [])];
+      return ['shutdown', ...waitFlags, ...(task.force ? ['--force'] : [])];
     case 'rollback':
       return ['rollback'];
     case 'reset':
-      return resetCommand(task);
+      return buildResetCommand(task);
   }
 }
 
 /** The mode `default` is not passed, because every version uses it anyway. */
-function rebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
-  const isNewProgram = isFrom('1.13', talosctlVersion) === true;
+function buildRebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
+  const isNewProgram = isAtLeastMinor('1.13', talosctlVersion) === true;
   return [
     'reboot',
-    ...waiting,
+    ...waitFlags,
     ...(mode === 'default' ? [] : ['--mode', mode]),
     ...(isNewProgram && drainSeconds !== null ? ['--drain', '--drain-timeout', `${drainSeconds}s`] : []),
     ...(isNewProgram ? ['--progress', 'plain'] : []),
   ];
 }
 
-function resetCommand({ graceful, reboot, wipeMode, labels, userDisks }: Reset): readonly string[] {
+function buildResetCommand({ graceful, reboot, wipeMode, labels, userDisks }: ResetTask): readonly string[] {
   return [
     'reset',
-    ...waiting,
+    ...waitFlags,
     `--graceful=${graceful}`,
     `--reboot=${reboot}`,
     '--wipe-mode',
@@ -70,8 +70,8 @@ function resetCommand({ graceful, reboot, wipeMode, labels, userDisks }: Reset):
 }
 
 /** Returns one sentence for each thing that happens to the node, in order. */
-export function describeNodeEffects(input: PlanInput, task: PowerTask, going: Going): readonly string[] {
-  if (task.kind === 'apply') return applyDoes(input, task, going.record.address);
+export function describeNodeEffects(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly string[] {
+  if (task.kind === 'apply') return describeApplySteps(input, task, going.record.address);
   const { isDrained } = decideDrain(input, task, going);
   const drained = isDrained
     ? ['Its pods are evicted (cordon and drain).']
@@ -83,7 +83,7 @@ export function describeNodeEffects(input: PlanInput, task: PowerTask, going: Go
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];
     case 'rollback':
-      return [...drained, rollbackDoes(input, going.record)];
+      return [...drained, describeRollback(input, going.record)];
     case 'reset':
       return [...drained, ...describeReset(input, task, going)];
   }
@@ -95,7 +95,7 @@ const rebootTextByMode = {
   force: 'It reboots immediately; nothing is stopped cleanly.',
 } as const;
 
-function describeReset(input: PlanInput, task: Reset, going: Going): readonly string[] {
+function describeReset(input: PlanInput, task: ResetTask, going: NodeGoingDown): readonly string[] {
   return [
     ...describeEtcdEffect(input, task, going),
     ...describeWipe(task),
@@ -104,11 +104,15 @@ function describeReset(input: PlanInput, task: Reset, going: Going): readonly st
   ];
 }
 
-function describeEtcdEffect({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Going): readonly string[] {
+function describeEtcdEffect(
+  { etcd }: PlanInput,
+  task: ResetTask,
+  { loss, endsCluster }: NodeGoingDown,
+): readonly string[] {
   if (loss.role === 'worker') return [];
   if (endsCluster) return ['It is the last control plane, so etcd and the cluster are lost.'];
   if (!task.graceful) {
-    return wipesEphemeral(task)
+    return isEphemeralWiped(task)
       ? ['Its dead etcd member stays in the list; remove it from another control plane.']
       : [];
   }
@@ -119,12 +123,12 @@ function describeEtcdEffect({ etcd }: PlanInput, task: Reset, { loss, endsCluste
   return [`Its etcd member leaves the cluster.${left}`];
 }
 
-function describeWipe(task: Reset): readonly string[] {
+function describeWipe(task: ResetTask): readonly string[] {
   const { wipeMode, userDisks, labels } = task;
   const disks = userDisks.length > 0 ? [`The user disks ${userDisks.join(', ')} are wiped.`] : [];
   if (wipeMode === 'user-disks') return [...disks, 'The system disk is kept.'];
   const users = userDisks.length === 0 ? ['User disks are kept, because none is named.'] : [];
-  if (wipesTalos(task)) return ['The whole system disk is wiped, including Talos.', ...disks, ...users];
+  if (isSystemDiskWiped(task)) return ['The whole system disk is wiped, including Talos.', ...disks, ...users];
   return [
     `${labels.join(' and ')} on the system disk ${labels.length === 1 ? 'is' : 'are'} wiped; Talos stays.`,
     ...disks,
@@ -132,18 +136,18 @@ function describeWipe(task: Reset): readonly string[] {
   ];
 }
 
-function describeStateAfterReset(task: Reset, { endsCluster, loss }: Going): string {
+function describeStateAfterReset(task: ResetTask, { endsCluster, loss }: NodeGoingDown): string {
   if (!task.reboot) return 'The machine powers off.';
-  if (comesBack(task)) {
+  if (isRejoiningAfterReset(task)) {
     if (endsCluster) return 'It reboots with its configuration and waits for an etcd bootstrap.';
-    return wipesEphemeral(task) || (task.graceful && loss.role !== 'worker')
+    return isEphemeralWiped(task) || (task.graceful && loss.role !== 'worker')
       ? 'It reboots with its configuration and rejoins the cluster.'
       : 'It reboots with its configuration.';
   }
-  return wipesState(task) && !wipesTalos(task)
+  return isStateWiped(task) && !isSystemDiskWiped(task)
     ? 'It boots into maintenance mode and waits for a configuration.'
     : 'It boots from whatever else it finds; if that is Talos, it waits for a configuration.';
 }
 
-const describeNodeDrainWaits = ({ survey }: PlanInput, { record }: Going): readonly string[] =>
-  drainWaits(lastValue(survey.cluster.kubernetes), getKubernetesName(record));
+const describeNodeDrainWaits = ({ survey }: PlanInput, { record }: NodeGoingDown): readonly string[] =>
+  describeDrainWaits(getLastValue(survey.cluster.kubernetes), getKubernetesName(record));

@@ -1,32 +1,32 @@
-import { getLoadError, lastValue } from '../loaded.ts';
-import { isFrom } from '../minors.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { getTalosVersion, isControlPlane, isKubeletStopped, memberOn } from '../node-facts.ts';
-import type { Loss } from '../preflight/etcd.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
+import { isAtLeastMinor } from '../minors.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
+import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
+import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { programFor } from '../preflight/planned-commands.ts';
+import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { computeQuorum } from '../quorum.ts';
 import { findPermissionBlocker } from '../roles.ts';
-import { comesBack, type PowerTask, wipesEphemeral } from './types.ts';
+import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
 /** A node that goes down, and the effect that this has on etcd. */
-export interface Going {
+export interface NodeGoingDown {
   readonly record: NodeRecord;
   readonly name: string;
-  readonly loss: Loss;
+  readonly loss: EtcdNodeOutage;
   /** Whether the task destroys the cluster, by wiping the last etcd member or control plane configuration. */
   readonly endsCluster: boolean;
 }
 
-export interface Gone {
+export interface NodeTakenDown {
   readonly address: string;
   /** The ID of the node's etcd member, or null if it had none or it is unknown. */
   readonly memberId: string | null;
 }
 
 /** Returns true if the task removes or stops the node's etcd member. */
-export function losesMember(task: PowerTask): boolean {
-  if (task.kind === 'reset') return !comesBack(task) || wipesEphemeral(task);
+export function isEtcdMemberLost(task: PowerTask): boolean {
+  if (task.kind === 'reset') return !isRejoiningAfterReset(task) || isEphemeralWiped(task);
   return task.kind === 'shutdown';
 }
 
@@ -34,23 +34,23 @@ export function losesMember(task: PowerTask): boolean {
  * Lists the nodes in order, each with the state that the earlier ones leave etcd in. `gone` are the nodes that the run
  * has already taken down. Members that have left etcd are no longer in its list.
  */
-export function goingNodes(
+export function listNodesGoingDown(
   input: PlanInput,
   task: PowerTask,
   records: readonly NodeRecord[],
-  gone: readonly Gone[],
-): readonly Going[] {
+  gone: readonly NodeTakenDown[],
+): readonly NodeGoingDown[] {
   const leaves = task.kind === 'reset' && task.graceful;
   const lost = gone.flatMap(({ memberId }) => memberId ?? []);
   const going: string[] = [];
   return records.map((record) => {
     const name = nodeName(record);
-    const role = roleOfNode(record);
-    const memberId = role === 'worker' ? null : memberOn(record, input.etcd);
+    const role = getNodeRole(record);
+    const memberId = role === 'worker' ? null : findNodeMemberId(record, input.etcd);
     const before = [...going];
-    if (memberId !== null && losesMember(task)) going.push(memberId);
+    if (memberId !== null && isEtcdMemberLost(task)) going.push(memberId);
     const [down, left] = leaves ? [lost, before] : [[...lost, ...before], []];
-    const isWiped = task.kind === 'reset' && losesMember(task) && role !== 'worker';
+    const isWiped = task.kind === 'reset' && isEtcdMemberLost(task) && role !== 'worker';
     const endsCluster = isWiped && isLastControlPlane(input, records, record, gone);
     return { record, name, loss: { name, role, memberId, leaves, down, left }, endsCluster };
   });
@@ -61,10 +61,10 @@ export function isLastControlPlane(
   input: PlanInput,
   records: readonly NodeRecord[],
   record: NodeRecord,
-  gone: readonly Gone[],
+  gone: readonly NodeTakenDown[],
 ): boolean {
   const before = records.slice(0, records.indexOf(record));
-  const controlPlanes = input.nodes.filter((node) => roleOfNode(node) !== 'worker');
+  const controlPlanes = input.nodes.filter((node) => getNodeRole(node) !== 'worker');
   // The user may have selected only some nodes, and the others are then still running.
   if ((input.etcd.memberCount ?? 0) > controlPlanes.length) return false;
   return controlPlanes
@@ -72,7 +72,7 @@ export function isLastControlPlane(
     .every((node) => before.includes(node) || gone.some(({ address }) => address === node.address));
 }
 
-interface Drain {
+interface DrainDecision {
   /** Whether talosctl or the node itself evicts the pods before the node goes down. */
   readonly isDrained: boolean;
   /** The reason why a requested drain is skipped, or null if the node is drained or no drain was requested. */
@@ -83,24 +83,24 @@ interface Drain {
  * For a reboot, talosctl 1.13 or newer drains the node, and only on request. For a shutdown or a graceful reset, the
  * node drains itself (according to machined's sequences and the recordings).
  */
-export function decideDrain(input: PlanInput, task: PowerTask, going: Going): Drain {
-  if (!isWanted(task)) return { isDrained: false, blocker: null };
+export function decideDrain(input: PlanInput, task: PowerTask, going: NodeGoingDown): DrainDecision {
+  if (!isDrainRequested(task)) return { isDrained: false, blocker: null };
   const blocker =
-    findQuorumBlocker(input, going) ?? (drainsItself(task) ? null : findDrainBlocker(input, going.record));
+    findQuorumBlocker(input, going) ?? (isSelfDraining(task) ? null : findDrainBlocker(input, going.record));
   return { isDrained: blocker === null, blocker };
 }
 
-function isWanted(task: PowerTask): boolean {
+function isDrainRequested(task: PowerTask): boolean {
   if (task.kind === 'shutdown') return !task.force;
   if (task.kind === 'reset') return task.graceful;
   return task.kind === 'reboot' && task.drain;
 }
 
 /** The node drains itself with its kubelet's kubeconfig, so it does not matter what this computer can reach. */
-export const drainsItself = ({ kind }: PowerTask): boolean => kind === 'shutdown' || kind === 'reset';
+export const isSelfDraining = ({ kind }: PowerTask): boolean => kind === 'shutdown' || kind === 'reset';
 
 /** When all nodes shut down, for example, the API server stops once the earlier ones have broken the quorum. */
-function findQuorumBlocker({ etcd }: PlanInput, { loss }: Going): string | null {
+function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string | null {
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner);
   const left = voters.filter(({ id, healthy }) => healthy && !loss.down.includes(id));
   return voters.length === 0 || computeQuorum(voters.length, left.length).held
@@ -108,24 +108,24 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: Going): string | null 
     : 'etcd has no quorum by then, so Kubernetes cannot move pods';
 }
 
-function findDrainBlocker(input: PlanInput, record: Going['record']): string | null {
+function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;
-  const { version } = programFor(getTalosVersion(record), survey.cluster.programs);
-  if (isFrom('1.13', lastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
+  const { version } = chooseTalosctl(getTalosVersion(record), survey.cluster.programs);
+  if (isAtLeastMinor('1.13', getLastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
   if (getLoadError(survey.cluster.kubernetes)) {
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
   if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';
-  const own = lastValue(record.facts.kubernetes);
+  const own = getLastValue(record.facts.kubernetes);
   const name = own?.name ?? nodeName(record);
-  const listed = lastValue(survey.cluster.kubernetes)?.nodes.find((node) => node.name === name);
+  const listed = getLastValue(survey.cluster.kubernetes)?.nodes.find((node) => node.name === name);
   if (own?.cordoned || listed?.cordoned) {
     return 'it is already cordoned, and talosctl would uncordon it after the drain';
   }
-  return isOnlyControlPlane(record, input) ? nobodyToUncordon : null;
+  return isOnlyControlPlane(record, input) ? cannotUncordonMessage : null;
 }
 
-export const nobodyToUncordon = 'no other control plane could uncordon it';
+export const cannotUncordonMessage = 'no other control plane could uncordon it';
 
 /** The user may have selected only some nodes, but etcd lists all its members. */
 export function isOnlyControlPlane(record: NodeRecord, { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): boolean {

@@ -1,14 +1,14 @@
 import { getMinorVersion } from '../minors.ts';
-import { type NodeRecord, roleOfNode } from '../node.ts';
+import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { finding } from '../preflight/finding.ts';
-import { getDefaultBootVersion, rollbackTarget } from '../preflight/next-boot.ts';
+import { makeFinding } from '../preflight/finding.ts';
+import { findRollbackTarget, getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 
-export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
-  const target = rollbackTarget(input, record);
+export function describeRollback(input: PlanInput, record: NodeRecord): string {
+  const target = findRollbackTarget(input, record);
   if (target === null) return 'It boots its other Talos installation with its current configuration.';
   return target.isRead
     ? `It boots ${target.version} again, which replaces ${getDefaultBootVersion(input.survey, record.address)} as the default.`
@@ -16,10 +16,12 @@ export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
 }
 
 /** Warns if the target version is unknown or newer, or if a control plane returns to an older minor. */
-export function rollbackFindings(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
-  const [running, target] = [getTalosVersion(record), rollbackTarget(input, record)?.version];
-  const warning = (reason: string, remedy: string) => [finding('warning', reason, remedy, { address: record.address })];
-  const isWorker = roleOfNode(record) === 'worker';
+export function checkRollbackVersion(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
+  const [running, target] = [getTalosVersion(record), findRollbackTarget(input, record)?.version];
+  const warning = (reason: string, remedy: string) => [
+    makeFinding('warning', reason, remedy, { address: record.address }),
+  ];
+  const isWorker = getNodeRole(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';
   const minors = 'the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14';
   if (running === null || target === undefined) {

@@ -1,4 +1,4 @@
-import type { Role } from '../node.ts';
+import type { NodeRole } from '../node.ts';
 import type { BlockerOverride, Check, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
@@ -74,11 +74,11 @@ export interface PowerRequest {
   readonly overrides: readonly PowerOverride[];
 }
 
-export interface PowerNode {
+export interface PowerNodePlan {
   readonly address: string;
   /** This is the host name, or the address if the name is unknown. */
   readonly name: string;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   /** This is the running Talos version, or null if it is unknown. */
   readonly version: string | null;
   /** This is null if no endpoint reaches the node. */
@@ -94,7 +94,7 @@ export interface PowerNode {
 }
 
 /** The user must carry out this step by hand after the run. */
-export interface Afterwards {
+export interface FollowUpStep {
   /** This is the node that makes the step necessary, or null if no single node does. */
   readonly address: string | null;
   /** This sentence describes the step and includes its command, if there is one. */
@@ -104,28 +104,29 @@ export interface Afterwards {
 export interface PowerPlan {
   readonly request: PowerRequest;
   /** The nodes are in execution order. */
-  readonly nodes: readonly PowerNode[];
+  readonly nodes: readonly PowerNodePlan[];
   readonly checks: readonly PowerCheck[];
-  readonly afterwards: readonly Afterwards[];
+  readonly afterwards: readonly FollowUpStep[];
   readonly verdict: 'reading' | 'ready' | 'blocked' | 'nothing to do';
 }
 
-export type Reset = Extract<PowerTask, { readonly kind: 'reset' }>;
+export type ResetTask = Extract<PowerTask, { readonly kind: 'reset' }>;
 
-type Wiped = Pick<Reset, 'wipeMode' | 'labels'>;
+type WipeScope = Pick<ResetTask, 'wipeMode' | 'labels'>;
 
-function wipesLabel({ wipeMode, labels }: Wiped, label: string): boolean {
+function isPartitionWiped({ wipeMode, labels }: WipeScope, label: string): boolean {
   return wipeMode !== 'user-disks' && (labels.length === 0 || labels.includes(label));
 }
 
 /** STATE holds the node's configuration. Without it, the node no longer belongs to the cluster. */
-export const wipesState = (task: Wiped): boolean => wipesLabel(task, 'STATE');
+export const isStateWiped = (task: WipeScope): boolean => isPartitionWiped(task, 'STATE');
 
 /** EPHEMERAL is /var, with etcd, images and logs. A dedicated ETCD volume (Talos 1.14) has its own label. */
-export const wipesEphemeral = (task: Wiped): boolean => wipesLabel(task, 'EPHEMERAL');
+export const isEphemeralWiped = (task: WipeScope): boolean => isPartitionWiped(task, 'EPHEMERAL');
 
-export const wipesTalos = ({ wipeMode, labels }: Wiped): boolean => wipeMode !== 'user-disks' && labels.length === 0;
+export const isSystemDiskWiped = ({ wipeMode, labels }: WipeScope): boolean =>
+  wipeMode !== 'user-disks' && labels.length === 0;
 
-export function comesBack(task: Wiped & Pick<Reset, 'reboot'>): boolean {
-  return task.reboot && !wipesState(task);
+export function isRejoiningAfterReset(task: WipeScope & Pick<ResetTask, 'reboot'>): boolean {
+  return task.reboot && !isStateWiped(task);
 }

@@ -1,30 +1,30 @@
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
-import { type Facts, isSilent, type NodeRecord, newNode } from '../node.ts';
-import { listed } from '../words.ts';
-import { finding } from './finding.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { createNodeRecord, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
+import { formatNameList } from '../words.ts';
+import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
 
 export type NodeLabel = Pick<NodePlan, 'address' | 'name'>;
 
-const unread = newNode('', []).facts;
+const emptyNodeFacts = createNodeRecord('', []).facts;
 
-function factsNow(node: NodeRecord): Facts {
+function getCurrentFacts(node: NodeRecord): NodeFacts {
   const { machineStatus, services } = node.facts;
   return {
     ...node.facts,
-    machineStatus: asOfNow(node, machineStatus),
-    services: asOfNow(node, services),
+    machineStatus: markStaleIfSilent(node, machineStatus),
+    services: markStaleIfSilent(node, services),
   };
 }
 
 /** Looks up a node's facts in the live view. The stage and services of a silent node are marked as stale. */
-export function factsAt({ nodes }: PlanInput): (address: string) => Facts {
-  const byAddress = new Map(nodes.map((node) => [node.address, factsNow(node)]));
-  return (address) => byAddress.get(address) ?? unread;
+export function createFactsLookup({ nodes }: PlanInput): (address: string) => NodeFacts {
+  const byAddress = new Map(nodes.map((node) => [node.address, getCurrentFacts(node)]));
+  return (address) => byAddress.get(address) ?? emptyNodeFacts;
 }
 
-interface Unread {
+interface UnreadNode {
   readonly node: NodeLabel;
   readonly reason: string;
 }
@@ -33,32 +33,32 @@ interface Unread {
  * Holds the results of reading the same value from several nodes. If only the latest read failed, a node is in both
  * `reported` and `unread`.
  */
-export interface Answers<T, N = NodePlan> {
+export interface NodeReadResults<T, N = NodePlan> {
   readonly told: readonly { readonly node: N; readonly value: T }[];
   readonly reading: readonly N[];
-  readonly unread: readonly Unread[];
+  readonly unread: readonly UnreadNode[];
 }
 
 /** Values from before a node went silent are not reliable. */
-export function asOfNow<T>(node: NodeRecord, loaded: Loaded<T>): Loaded<T> {
+export function markStaleIfSilent<T>(node: NodeRecord, loaded: Loaded<T>): Loaded<T> {
   const { error } = node.contact;
-  if (loaded.status !== 'ok' || !isSilent(node) || !error) return loaded;
+  if (loaded.status !== 'ok' || !isUnresponsive(node) || !error) return loaded;
   return { ...loaded, status: 'stale', error };
 }
 
 /** Keeps the nodes that respond or have failed only once, because their last values still count. */
-export function notSilent(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
-  const addresses = new Set(input.nodes.filter(isSilent).map(({ address }) => address));
+export function withoutSilentNodes(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
+  const addresses = new Set(input.nodes.filter(isUnresponsive).map(({ address }) => address));
   return nodes.filter(({ address }) => !addresses.has(address));
 }
 
 /** E.g. "intel, ryzen". */
 export function formatNodePlanNames(nodes: readonly NodeLabel[]): string {
-  return listed(nodes.map(({ name }) => name));
+  return formatNameList(nodes.map(({ name }) => name));
 }
 
 /** Creates one finding for all the nodes, or none for an empty list. It has an address only for a single node. */
-export function forAll(nodes: readonly NodeLabel[], make: (names: string) => Finding): readonly Finding[] {
+export function createGroupFinding(nodes: readonly NodeLabel[], make: (names: string) => Finding): readonly Finding[] {
   const [first, ...others] = nodes;
   if (!first) return [];
   const concerns = nodes.map(({ address }) => address);
@@ -70,7 +70,8 @@ function explainUnreadValue(loaded: Loaded<unknown>, address: string, { trouble,
   const error = getLoadError(loaded);
   const node = nodes.find((one) => one.address === address);
   // The `nodes` check already blocks on a silent node and explains why.
-  if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading')) return 'not responding';
+  if (node && isUnresponsive(node) && trouble === null && (error || loaded.status === 'loading'))
+    return 'not responding';
   if (error) return error.message;
   return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
 }
@@ -80,7 +81,7 @@ export function groupNodeReadResults<T, N extends NodeLabel = NodePlan>(
   nodes: readonly N[],
   input: PlanInput,
   pick: (address: string) => Loaded<T>,
-): Answers<T, N> {
+): NodeReadResults<T, N> {
   const asked = nodes.map((node) => {
     const loaded = pick(node.address);
     return { node, loaded, reason: explainUnreadValue(loaded, node.address, input) };
@@ -89,7 +90,7 @@ export function groupNodeReadResults<T, N extends NodeLabel = NodePlan>(
     // The value itself can be null, so check the status.
     told: asked
       .filter(({ loaded }) => loaded.status === 'ok' || loaded.status === 'stale')
-      .map(({ node, loaded }) => ({ node, value: lastValue(loaded) as T })),
+      .map(({ node, loaded }) => ({ node, value: getLastValue(loaded) as T })),
     reading: asked
       .filter(({ loaded, reason }) => loaded.status === 'loading' && reason === null)
       .map(({ node }) => node),
@@ -101,16 +102,18 @@ export function groupNodeReadResults<T, N extends NodeLabel = NodePlan>(
  * Creates one warning for each distinct reason.
  * @param what - the value that could not be read, e.g. "the free space"
  */
-export function unreadFindings(what: string, unread: readonly Unread[]): readonly Finding[] {
+export function createUnreadWarnings(what: string, unread: readonly UnreadNode[]): readonly Finding[] {
   const reasons = [...new Set(unread.map(({ reason }) => reason))];
   return reasons.flatMap((reason) => {
     // Several reads of one node can fail for the same reason.
     const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
-    return forAll([...nodes], (names) => finding('warning', `could not check ${what} of ${names}: ${reason}`, null));
+    return createGroupFinding([...nodes], (names) =>
+      makeFinding('warning', `could not check ${what} of ${names}: ${reason}`, null),
+    );
   });
 }
 
 /** Returns e.g. "the free space of intel", or null if nothing is being read. */
-export function readingText(what: string, reading: readonly NodeLabel[]): string | null {
+export function describePendingRead(what: string, reading: readonly NodeLabel[]): string | null {
   return reading.length === 0 ? null : `${what} of ${formatNodePlanNames(reading)}`;
 }

@@ -1,10 +1,16 @@
 import { toCanonicalHost } from '../address.ts';
 import { talosctlLine } from '../command-line.ts';
-import { lastValue } from '../loaded.ts';
-import { nodeName, roleOfNode } from '../node.ts';
-import { forAll, groupNodeReadResults, type NodeLabel, readingText, unreadFindings } from './answers.ts';
-import { endpointFor, undecidedEndpoints, virtualHosts } from './endpoint.ts';
-import { finding } from './finding.ts';
+import { getLastValue } from '../loaded.ts';
+import { getNodeRole, nodeName } from '../node.ts';
+import {
+  createGroupFinding,
+  createUnreadWarnings,
+  describePendingRead,
+  groupNodeReadResults,
+  type NodeLabel,
+} from './answers.ts';
+import { chooseEndpointForNode, getVirtualIps, listUnknownRoleEndpoints } from './endpoint.ts';
+import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
 import { type Finding, getNodeSurvey } from './survey.ts';
@@ -14,52 +20,58 @@ interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
   readonly staysUp?: boolean;
 }
 
-interface Route extends RoutedNode, ReturnType<typeof endpointFor> {}
+interface EndpointRoute extends RoutedNode, ReturnType<typeof chooseEndpointForNode> {}
 
-const addAnother = (): string =>
+const addEndpointRemedy = (): string =>
   `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`;
 
-const virtualIps = 'the virtual IPs in the machine configuration';
+const virtualIpsSubjectText = 'the virtual IPs in the machine configuration';
 
 /** Reports nodes that have no route, or whose route goes down with the node. */
-function lostFindings(routes: readonly Route[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
+function checkLostRoutes(routes: readonly EndpointRoute[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
   return [
-    ...forAll(none, (names) => finding('blocked', `no endpoint reaches ${names}`, addAnother())),
-    ...forAll(itself, (names) =>
+    ...createGroupFinding(none, (names) => makeFinding('blocked', `no endpoint reaches ${names}`, addEndpointRemedy())),
+    ...createGroupFinding(itself, (names) =>
       isSingle
-        ? finding(
+        ? makeFinding(
             'warning',
             `${names} is the only control plane and the only endpoint, so the cluster is not visible while it is down`,
             null,
           )
-        : finding(
+        : makeFinding(
             policy.needsOtherEndpoint ? 'blocked' : 'warning',
             `the only endpoint for ${names} is the node itself, which goes down`,
-            addAnother(),
+            addEndpointRemedy(),
           ),
     ),
   ];
 }
 
 /** A virtual IP moves when its holder goes down, and talosctl then fails or hangs (T#14041, T#11830). */
-function heldFindings(routes: readonly Route[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
+function blockHeldVirtualIps(
+  routes: readonly EndpointRoute[],
+  isSingle: boolean,
+  policy: DownPolicy,
+): readonly Finding[] {
   return routes.map(({ name, address, endpoint }) =>
-    finding(
+    makeFinding(
       policy.needsOtherEndpoint ? 'blocked' : 'warning',
       `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node`,
       isSingle
         ? `use the node's own address as the endpoint: ${talosctlLine('config', 'endpoint', address)}`
-        : addAnother(),
+        : addEndpointRemedy(),
       { address, key: `virtual-ip/${endpoint}` },
     ),
   );
 }
 
-function doubtfulFindings(routes: readonly Route[], words: string): readonly Finding[] {
+function warnUncertainRoutes(routes: readonly EndpointRoute[], words: string): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
-    forAll(same, (names) => finding('warning', `${names}: the endpoint ${endpoint} ${words}`, addAnother())),
+    createGroupFinding(same, (names) =>
+      makeFinding('warning', `${names}: the endpoint ${endpoint} ${words}`, addEndpointRemedy()),
+    ),
   );
 }
 
@@ -67,7 +79,11 @@ function doubtfulFindings(routes: readonly Route[], words: string): readonly Fin
  * Finds the unread configurations that could still show an endpoint to be a virtual IP. The holder announces a virtual
  * IP as its own address, so only an address that the user gave for a node is certainly not virtual.
  */
-function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeLabel[], input: PlanInput) {
+function findMissingVirtualIpReads(
+  routes: readonly EndpointRoute[],
+  controlPlanes: readonly NodeLabel[],
+  input: PlanInput,
+) {
   const named = new Set(input.nodes.map(({ address }) => toCanonicalHost(address)));
   const unsure = routes.filter(
     ({ endpoint, kind }) =>
@@ -85,39 +101,39 @@ function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeL
 /** Checks that an endpoint reaches each node, and stays up while the node is down. */
 export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], policy: DownPolicy): RuleResult {
   const routes = nodes
-    .map((node): Route => ({ ...node, ...endpointFor(node.address, input) }))
+    .map((node): EndpointRoute => ({ ...node, ...chooseEndpointForNode(node.address, input) }))
     .filter(({ kind, staysUp }) => kind === 'none' || !staysUp);
   const controlPlanes = input.nodes
-    .filter((node) => roleOfNode(node) !== 'worker')
+    .filter((node) => getNodeRole(node) !== 'worker')
     .map((node) => ({ address: node.address, name: nodeName(node) }));
   const isSingle = controlPlanes.length === 1;
   const virtual = routes.filter(({ kind }) => kind === 'virtual');
-  const vips = virtualHosts(input.survey);
-  const isHeld = ({ role, endpoint }: Route) => role !== 'worker' && vips.has(toCanonicalHost(endpoint ?? ''));
+  const vips = getVirtualIps(input.survey);
+  const isHeld = ({ role, endpoint }: EndpointRoute) => role !== 'worker' && vips.has(toCanonicalHost(endpoint ?? ''));
   // A plan only waits for what could block it.
-  const { reading, unread } = virtualReadings(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
+  const { reading, unread } = findMissingVirtualIpReads(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
   const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
   const blocking = lost.filter(({ kind }) => kind === 'none' || policy.needsOtherEndpoint);
-  const undecided = new Set(blocking.flatMap(({ address }) => undecidedEndpoints(address, input)));
+  const undecided = new Set(blocking.flatMap(({ address }) => listUnknownRoleEndpoints(address, input)));
   return {
     findings: [
-      ...(undecided.size > 0 ? [] : lostFindings(lost, isSingle, policy)),
-      ...heldFindings(virtual.filter(isHeld), isSingle, policy),
-      ...doubtfulFindings(
+      ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy)),
+      ...blockHeldVirtualIps(virtual.filter(isHeld), isSingle, policy),
+      ...warnUncertainRoutes(
         virtual.filter((route) => !isHeld(route)),
         'is a virtual IP, a load balancer or an unknown node: the connection may drop',
       ),
-      ...doubtfulFindings(
+      ...warnUncertainRoutes(
         routes.filter(({ kind }) => kind === 'host name'),
         'is a host name; unknown whether it points to the node itself',
       ),
-      ...unreadFindings(virtualIps, unread),
+      ...createUnreadWarnings(virtualIpsSubjectText, unread),
     ],
     reading:
-      readingText(
+      describePendingRead(
         'the role',
         controlPlanes.filter(({ address }) => undecided.has(address)),
-      ) ?? readingText(virtualIps, reading),
+      ) ?? describePendingRead(virtualIpsSubjectText, reading),
   };
 }
 
@@ -132,7 +148,7 @@ function listNodeHosts({ address, name }: NodeLabel, { nodes, memberAddresses }:
 /** Lists the hosts of the cluster endpoint in the configurations of these nodes, without duplicates. */
 export function listClusterEndpoints({ survey }: PlanInput, nodes: readonly NodeLabel[]): readonly string[] {
   const endpoints = nodes.flatMap(
-    ({ address }) => lastValue(getNodeSurvey(survey, address).configuration)?.clusterEndpoint || [],
+    ({ address }) => getLastValue(getNodeSurvey(survey, address).configuration)?.clusterEndpoint || [],
   );
   return [...new Set(endpoints.map(toCanonicalHost))];
 }
@@ -151,5 +167,5 @@ export function checkClusterEndpoint(
 ): Finding | null {
   const owner = nodes.find((node) => listNodeHosts(node, input).has(host));
   if (!owner) return null;
-  return finding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
+  return makeFinding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
 }

@@ -1,14 +1,14 @@
 import { talosctlLine } from '../command-line.ts';
-import { clusterEtcdCheck, etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import { forAll } from './answers.ts';
-import { etcdUnknownKey, findEtcdBlockers } from './etcd.ts';
-import { finding } from './finding.ts';
+import { createGroupFinding } from './answers.ts';
+import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';
+import { makeFinding } from './finding.ts';
 import type { DownNode, DownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
-const stillReading: RuleResult = { findings: [], reading: 'etcd status and members' };
+const describePendingReads: RuleResult = { findings: [], reading: 'etcd status and members' };
 
 const isReading = ({ isPending, list }: EtcdSummary): boolean => isPending || list === 'loading';
 
@@ -21,7 +21,7 @@ interface EtcdProblem {
 }
 
 function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
-  const unknown = etcdUnknown(etcd);
+  const unknown = explainUnknownEtcdState(etcd);
   return [
     ...(unknown ? [{ kind: 'unknown', reason: unknown.message, remedy: unknown.hint } as const] : []),
     ...listEtcdMemberProblems(etcd).map((one) => ({
@@ -40,16 +40,16 @@ function findOverridable(
 ): readonly Finding[] {
   if (member) {
     const isAtRisk = findEtcdBlockers(etcd, loss).ill.some(({ id }) => id === member.id);
-    return isAtRisk ? [finding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
+    return isAtRisk ? [makeFinding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
   }
   // Once the run has taken all the others down, no member is left to report, and there is no quorum to protect.
   const isHarmless = loss.role === 'worker' || (isLast === true && loss.down.length > 0);
-  return [finding(isHarmless ? 'warning' : 'blocked', reason, remedy, { address, key: etcdUnknownKey })];
+  return [makeFinding(isHarmless ? 'warning' : 'blocked', reason, remedy, { address, key: etcdUnknownFindingKey })];
 }
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
 export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: DownPolicy): RuleResult {
-  if (isReading(etcd)) return stillReading;
+  if (isReading(etcd)) return describePendingReads;
   const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
   const findings = listEtcdProblems(etcd).flatMap((problem) => {
     const { kind, reason, remedy, member } = problem;
@@ -57,7 +57,7 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
     if (effect === 'override') return nodes.flatMap((node) => findOverridable(etcd, problem, node));
     const blocks = effect === 'block' || (effect === 'block control planes' && hasControlPlane);
     const about = member?.address ? { address: member.address } : {};
-    return [finding(blocks ? 'blocked' : 'warning', reason, remedy, about)];
+    return [makeFinding(blocks ? 'blocked' : 'warning', reason, remedy, about)];
   });
   return { findings, reading: null };
 }
@@ -78,11 +78,11 @@ function judgeLastMember(etcd: EtcdSummary, { address, name, loss, isLast, loses
   if (!isLast) return null;
   if (loss.leaves && loss.role !== 'worker') {
     const reason = `${name} is the last control plane, so its member cannot leave etcd`;
-    return finding('blocked', reason, 'turn off graceful; the cluster is lost then', { address });
+    return makeFinding('blocked', reason, 'turn off graceful; the cluster is lost then', { address });
   }
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   if (!losesMember || (unknown ?? breaks) === null) return null;
-  return finding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
+  return makeFinding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
 }
 
 function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): Finding | null {
@@ -92,18 +92,18 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): 
   if (unknown !== null) {
     // The check of the members already asks for an override.
     return policy.etcd.unknown === 'override'
-      ? finding('warning', 'unknown whether etcd keeps quorum', null, { address })
-      : finding('blocked', unknown, etcdUnknown(etcd)?.hint ?? null);
+      ? makeFinding('warning', 'unknown whether etcd keeps quorum', null, { address })
+      : makeFinding('blocked', unknown, explainUnknownEtcdState(etcd)?.hint ?? null);
   }
-  const [lost] = policy.needsWorkingNode ? clusterEtcdCheck(etcd).findings : [];
-  if (lost) return finding('blocked', lost.text, formatRemedyClause(lost));
+  const [lost] = policy.needsWorkingNode ? checkEtcdQuorum(etcd).findings : [];
+  if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
-    return finding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { address, key });
+    return makeFinding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { address, key });
   }
   if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
     const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
-    return finding('blocked', `${name}: its etcd member is unknown`, remedy);
+    return makeFinding('blocked', `${name}: its etcd member is unknown`, remedy);
   }
   return null;
 }
@@ -119,7 +119,7 @@ export function checkQuorum<N extends DownNode>(
   policy: DownPolicy,
   warn: (node: N, warning: string) => readonly Finding[],
 ): RuleResult {
-  if (isReading(etcd)) return stillReading;
+  if (isReading(etcd)) return describePendingReads;
   const all = nodes.flatMap((node) => {
     const risk = judgeLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
     const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
@@ -128,7 +128,7 @@ export function checkQuorum<N extends DownNode>(
   // What blocks one worker blocks all, so it is said once, unless each needs its own override.
   const groups = Map.groupBy(all, ({ found }) => (found.canOverride ? found : found.reason));
   const findings = [...groups.values()].flatMap((same) =>
-    forAll(
+    createGroupFinding(
       same.map(({ node }) => node),
       () => same[0]?.found as Finding,
     ),

@@ -1,15 +1,15 @@
 import { toCanonicalHost } from '../address.ts';
-import { timeSince } from '../age.ts';
+import { formatTimeSince } from '../age.ts';
 import { talosctlLine } from '../command-line.ts';
-import { getLoadError, lastValue } from '../loaded.ts';
-import { isVersion } from '../minors.ts';
-import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../node.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
+import { isFullVersion } from '../minors.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { explainStuckBoot, isTransitionalStage, notByWaiting } from '../on-the-way.ts';
-import { forAll, type NodeLabel } from './answers.ts';
-import { virtualHosts } from './endpoint.ts';
-import { finding } from './finding.ts';
-import type { NodePart, PlanInput } from './plan.ts';
+import { explainStuckBoot, isTransitionalStage, stuckBootRemedy } from '../on-the-way.ts';
+import { createGroupFinding, type NodeLabel } from './answers.ts';
+import { getVirtualIps } from './endpoint.ts';
+import { makeFinding } from './finding.ts';
+import type { NodeParticipation, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
@@ -19,10 +19,10 @@ export type NodeOutcome = Finding | 'reading' | 'overdue' | null;
 interface CheckedNode {
   readonly record: NodeRecord;
   /** An upgrade also checks the nodes that stay up. Other plans have no parts, because they only check those that go down. */
-  readonly part?: NodePart;
+  readonly part?: NodeParticipation;
 }
 
-function chooseSilenceRemedy(isWorker: boolean, part: NodePart | undefined): string {
+function chooseSilenceRemedy(isWorker: boolean, part: NodeParticipation | undefined): string {
   if (part === undefined) return 'power-cycle it, or check its console';
   if (!isWorker) return 'bring it back or remove it from the cluster first';
   return part === 'upgrade'
@@ -34,31 +34,31 @@ function chooseSilenceRemedy(isWorker: boolean, part: NodePart | undefined): str
 function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutcome {
   const { contact, address } = record;
   if (contact.state === 'answering') return null;
-  if (!isSilent(record)) return 'reading';
-  const since = contact.since === null ? '' : ` for ${timeSince(contact.since, now)}`;
+  if (!isUnresponsive(record)) return 'reading';
+  const since = contact.since === null ? '' : ` for ${formatTimeSince(contact.since, now)}`;
   const why = contact.error ? `: ${contact.error.message}` : '';
   // A silent worker does not affect quorum. A node that goes down must take the command.
-  const isWorker = roleOfNode(record) === 'worker';
+  const isWorker = getNodeRole(record) === 'worker';
   const canOverride = isWorker && part !== undefined && part !== 'upgrade';
   if (contact.isPending && !canOverride) return 'overdue';
   const reason = `${nodeName(record)} has not responded${since}${why}`;
   const about = { address, key: canOverride ? 'not-responding' : undefined };
-  return finding('blocked', reason, chooseSilenceRemedy(isWorker, part), about);
+  return makeFinding('blocked', reason, chooseSilenceRemedy(isWorker, part), about);
 }
 
 function checkVersionKnown({ record, part }: CheckedNode, policy: DownPolicy): NodeOutcome {
   const { address, facts } = record;
   const [name, version, error] = [nodeName(record), getTalosVersion(record), getLoadError(facts.version)];
-  if (version !== null && (isVersion(version) || !policy.needsWorkingNode)) {
+  if (version !== null && (isFullVersion(version) || !policy.needsWorkingNode)) {
     if (!error) return null;
     // The last known version proves nothing, because the node may have been upgraded since.
     const reason = `${name} last reported ${version}, but its version cannot be read now: ${error.message}`;
-    return finding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
+    return makeFinding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
   }
   if (facts.version.status === 'loading') return 'reading';
   const reason = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
   const isLeftOut = part === 'left out';
-  return finding(
+  return makeFinding(
     isLeftOut ? 'warning' : 'blocked',
     `the Talos version of ${name} is unknown: ${reason}`,
     isLeftOut ? null : 'exclude the node, or find out why it does not report it',
@@ -69,32 +69,32 @@ function checkVersionKnown({ record, part }: CheckedNode, policy: DownPolicy): N
 /** The quorum rule depends on the role. If a plan continues without it, the node counts as a control plane. */
 function checkRoleKnown(record: NodeRecord, policy: DownPolicy): NodeOutcome {
   const { address, facts } = record;
-  if (roleOfNode(record) !== null || !policy.needsWorkingNode) return null;
+  if (getNodeRole(record) !== null || !policy.needsWorkingNode) return null;
   if (facts.machineType.status === 'loading') return 'reading';
   const reason = getLoadError(facts.machineType)?.message ?? 'it does not report its type';
-  return finding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${reason}`, null, {
+  return makeFinding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${reason}`, null, {
     address,
   });
 }
 
 /** When the holder of a virtual IP goes down, the next command to that address reaches another machine. */
-function virtualName(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
+function checkVirtualIpAddress(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
   if (!virtual.has(toCanonicalHost(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
-  return finding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
+  return makeFinding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
     address,
   });
 }
 
 /** A machine listed twice would go down twice, and would count as its own replacement. */
-function twiceNamed(nodes: readonly NodeRecord[]): readonly Finding[] {
+function checkDuplicateMachines(nodes: readonly NodeRecord[]): readonly Finding[] {
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
-  const machines = Map.groupBy(answering, ({ facts }) => lastValue(facts.identity));
+  const machines = Map.groupBy(answering, ({ facts }) => getLastValue(facts.identity));
   return [...machines].flatMap(([identity, names]) => {
     if (identity === null || names.length < 2) return [];
     const addresses = names.map(({ address }) => address).join(' and ');
     const remedy = `list it only once: ${talosctlLine('config', 'node', 'ADDRESS…')}, or the nodes in config.json`;
-    return [finding('blocked', `${addresses} are the same machine`, remedy)];
+    return [makeFinding('blocked', `${addresses} are the same machine`, remedy)];
   });
 }
 
@@ -109,27 +109,28 @@ export function checkNodes(
   policy: DownPolicy,
   checkMore: (node: CheckedNode) => NodeOutcome = () => null,
 ): RuleResult {
-  const virtual = virtualHosts(input.survey);
+  const virtual = getVirtualIps(input.survey);
   const results = nodes.map((node) => {
     const named = { address: node.record.address, name: nodeName(node.record) };
     const outcome =
       checkNodeResponds(node, input.now) ??
-      virtualName(virtual, named) ??
+      checkVirtualIpAddress(virtual, named) ??
       checkVersionKnown(node, policy) ??
       checkRoleKnown(node.record, policy) ??
       checkMore(node);
     return { ...named, outcome };
   });
-  const identities = new Set(nodes.map(({ record }) => lastValue(record.facts.identity)));
+  const identities = new Set(nodes.map(({ record }) => getLastValue(record.facts.identity)));
   const waiting = results.filter(({ outcome }) => outcome === 'reading').map(({ name }) => name);
   return {
     findings: [
-      ...twiceNamed(input.nodes.filter(({ facts }) => identities.has(lastValue(facts.identity)))),
+      ...checkDuplicateMachines(input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity)))),
       ...results.flatMap(({ outcome }) => (outcome === null || typeof outcome === 'string' ? [] : [outcome])),
       // Nodes whose requests are only pending block too, but nothing is known to be wrong with them.
-      ...forAll(
+      ...createGroupFinding(
         results.filter(({ outcome }) => outcome === 'overdue'),
-        (names) => finding('blocked', `still reading ${names}: no response yet`, 'wait; this check updates by itself'),
+        (names) =>
+          makeFinding('blocked', `still reading ${names}: no response yet`, 'wait; this check updates by itself'),
       ),
     ],
     reading: waiting.length === 0 ? null : waiting.length <= 4 ? waiting.join(', ') : `${waiting.length} nodes`,
@@ -140,13 +141,13 @@ export function checkNodes(
 export function checkStage(record: NodeRecord, now: number, policy: DownPolicy): readonly Finding[] {
   const { address, facts } = record;
   const name = nodeName(record);
-  const stage = lastValue(facts.machineStatus)?.stage ?? 'running';
+  const stage = getLastValue(facts.machineStatus)?.stage ?? 'running';
   // A silent node may stay in its last stage for long, and `checkNodes` reports the silence.
-  if (stage === 'running' || isSilent(record)) return [];
+  if (stage === 'running' || isUnresponsive(record)) return [];
   const stuck = explainStuckBoot(record, now);
-  if (stuck !== null) return [finding('warning', `${name} is stuck: ${stuck}`, notByWaiting, { address })];
+  if (stuck !== null) return [makeFinding('warning', `${name} is stuck: ${stuck}`, stuckBootRemedy, { address })];
   if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
   const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;
   const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };
-  return [finding('blocked', reason, 'wait until it is running, or find out who is working on it', about)];
+  return [makeFinding('blocked', reason, 'wait until it is running, or find out who is working on it', about)];
 }

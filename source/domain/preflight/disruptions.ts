@@ -1,5 +1,5 @@
-import { type LabelSelector, selects } from '../label-selector.ts';
-import type { BlockedEviction, KubernetesReport, PodPlaces, Taint } from './survey.ts';
+import { type LabelSelector, matchesLabelSelector } from '../label-selector.ts';
+import type { BlockedEviction, KubernetesReport, PodDestinations, Taint } from './survey.ts';
 
 export interface Toleration {
   /** A null key matches every taint. */
@@ -11,7 +11,7 @@ export interface Toleration {
   readonly effect: string | null;
 }
 
-function covers({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
+function isTaintCovered({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
   if (effect !== null && effect !== taint.effect) return false;
   if (key === null) return operator === 'Exists';
   return key === taint.key && (operator === 'Exists' || (operator === 'Equal' && value === taint.value));
@@ -21,11 +21,11 @@ function covers({ key, operator, value, effect }: Toleration, taint: Taint): boo
 export function isTolerated(taints: readonly Taint[], tolerations: readonly Toleration[]): boolean {
   return taints
     .filter(({ effect }) => effect !== 'PreferNoSchedule')
-    .every((taint) => tolerations.some((toleration) => covers(toleration, taint)));
+    .every((taint) => tolerations.some((toleration) => isTaintCovered(toleration, taint)));
 }
 
 /** A node must match both selectors. The only field that Kubernetes supports is `metadata.name`. */
-export interface NodeTerm {
+export interface NodeSelectorTerm {
   readonly labels: LabelSelector;
   readonly fields: LabelSelector;
 }
@@ -46,7 +46,7 @@ export interface Pod {
   readonly controller: string | null;
   readonly tolerations?: readonly Toleration[];
   /** A node must match one of these terms, which come from the node selector and required affinity, if any. */
-  readonly nodeTerms?: readonly NodeTerm[];
+  readonly nodeTerms?: readonly NodeSelectorTerm[];
   /** This is `terminationGracePeriodSeconds`. It is set only if it is longer than the default. */
   readonly graceSeconds?: number;
 }
@@ -71,10 +71,14 @@ interface KubernetesState {
   readonly budgets: readonly DisruptionBudget[];
 }
 
-const ended: readonly string[] = ['Succeeded', 'Failed'];
+const finishedPodPhases: readonly string[] = ['Succeeded', 'Failed'];
 
-export function isEvicted({ phase, isStatic, controller }: Pick<Pod, 'phase' | 'isStatic' | 'controller'>): boolean {
-  return !isStatic && controller !== 'DaemonSet' && !ended.includes(phase);
+export function isEvictedByDrain({
+  phase,
+  isStatic,
+  controller,
+}: Pick<Pod, 'phase' | 'isStatic' | 'controller'>): boolean {
+  return !isStatic && controller !== 'DaemonSet' && !finishedPodPhases.includes(phase);
 }
 
 /**
@@ -82,42 +86,42 @@ export function isEvicted({ phase, isStatic, controller }: Pick<Pod, 'phase' | '
  * protected, two budgets for one pod always block, and an unhealthy pod may be evicted if its budget allows that or is
  * met without it.
  */
-function refusing(pod: Pod, budgets: readonly DisruptionBudget[]): readonly DisruptionBudget[] {
+function findBlockingBudgets(pod: Pod, budgets: readonly DisruptionBudget[]): readonly DisruptionBudget[] {
   if (pod.phase === 'Pending' || pod.isTerminating) return [];
-  const its = budgets.filter(({ selector }) => selects(selector, pod.labels));
-  const [budget] = its;
-  if (budget === undefined || its.length > 1) return its;
+  const matching = budgets.filter(({ selector }) => matchesLabelSelector(selector, pod.labels));
+  const [budget] = matching;
+  if (budget === undefined || matching.length > 1) return matching;
   const isMet = budget.desiredHealthy > 0 && budget.currentHealthy >= budget.desiredHealthy;
-  const mayGo = budget.disruptionsAllowed > 0 || (!pod.isReady && (budget.canEvictUnhealthy || isMet));
-  return mayGo ? [] : [budget];
+  const canEvict = budget.disruptionsAllowed > 0 || (!pod.isReady && (budget.canEvictUnhealthy || isMet));
+  return canEvict ? [] : [budget];
 }
 
-export function evictionRemedy({ isIrreversible: isForGood = false }: BlockedEviction): string {
-  return isForGood
+export function evictionRemedy({ isIrreversible = false }: BlockedEviction): string {
+  return isIrreversible
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';
 }
 
 /** Reports what a drain of each node would evict and which evictions are blocked. Unscheduled pods are ignored. */
-export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): KubernetesReport {
+export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState): KubernetesReport {
   const byNamespace = Map.groupBy(budgets, ({ namespace }) => namespace);
   const evictable = new Map(nodes.map(({ name }) => [name, 0]));
   const blocked: BlockedEviction[] = [];
   const unmanaged: Pick<BlockedEviction, 'node' | 'pod'>[] = [];
-  const evicted = pods.filter((pod) => pod.node !== null && isEvicted(pod));
+  const evicted = pods.filter((pod) => pod.node !== null && isEvictedByDrain(pod));
   for (const pod of evicted) {
     if (pod.node === null) continue;
     evictable.set(pod.node, (evictable.get(pod.node) ?? 0) + 1);
     if (pod.controller === null) unmanaged.push({ node: pod.node, pod: `${pod.namespace}/${pod.name}` });
-    const its = refusing(pod, byNamespace.get(pod.namespace) ?? []);
-    if (its.length === 0) continue;
-    const budget = its.map(({ namespace, name }) => `${namespace}/${name}`).join(' and ');
-    const isForGood = its.length > 1;
+    const matching = findBlockingBudgets(pod, byNamespace.get(pod.namespace) ?? []);
+    if (matching.length === 0) continue;
+    const budget = matching.map(({ namespace, name }) => `${namespace}/${name}`).join(' and ');
+    const isIrreversible = matching.length > 1;
     blocked.push({
       node: pod.node,
       pod: `${pod.namespace}/${pod.name}`,
       budget,
-      ...(isForGood && { isIrreversible: isForGood }),
+      ...(isIrreversible && { isIrreversible }),
     });
   }
   const places = computePodDestinations(nodes, evicted);
@@ -138,49 +142,52 @@ export type LabelledNode = KubernetesReport['nodes'][number] & {
   readonly labels?: Readonly<Record<string, string>>;
 };
 
-const isOpen = ({ ready, cordoned }: LabelledNode): boolean => ready && !cordoned;
+const isSchedulable = ({ ready, cordoned }: LabelledNode): boolean => ready && !cordoned;
 
-const matches = ({ name, labels = {} }: LabelledNode, term: NodeTerm): boolean =>
-  selects(term.labels, labels) && selects(term.fields, { 'metadata.name': name });
+const isMatchingTerm = ({ name, labels = {} }: LabelledNode, term: NodeSelectorTerm): boolean =>
+  matchesLabelSelector(term.labels, labels) && matchesLabelSelector(term.fields, { 'metadata.name': name });
 
-function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledNode[]): ReadonlySet<string> {
+function findEligibleNodes(
+  { tolerations = [], nodeTerms }: Pod,
+  schedulable: readonly LabelledNode[],
+): ReadonlySet<string> {
   const fits = (node: LabelledNode): boolean =>
-    isTolerated(node.taints ?? [], tolerations) && (nodeTerms?.some((term) => matches(node, term)) ?? true);
-  return new Set(open.filter(fits).map(({ name }) => name));
+    isTolerated(node.taints ?? [], tolerations) && (nodeTerms?.some((term) => isMatchingTerm(node, term)) ?? true);
+  return new Set(schedulable.filter(fits).map(({ name }) => name));
 }
 
-const withoutOne = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
+const countExcluding = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
 
 /** Works out where each node's evicted `pods` can move. Returns null if no taint or selector restricts them. */
 function computePodDestinations(
   nodes: readonly LabelledNode[],
   pods: readonly Pod[],
-): Readonly<Record<string, PodPlaces>> | null {
-  const open = nodes.filter(isOpen);
-  const isTainted = open.some(({ taints = [] }) => taints.length > 0);
+): Readonly<Record<string, PodDestinations>> | null {
+  const schedulable = nodes.filter(isSchedulable);
+  const isTainted = schedulable.some(({ taints = [] }) => taints.length > 0);
   if (!isTainted && !pods.some(({ nodeTerms }) => nodeTerms)) return null;
   // There may be thousands of pods, but most have the same tolerations and selectors.
-  const known = new Map<string, ReadonlySet<string>>();
-  const placesFor = (pod: Pod): ReadonlySet<string> => {
+  const cache = new Map<string, ReadonlySet<string>>();
+  const getEligibleNodes = (pod: Pod): ReadonlySet<string> => {
     const key = JSON.stringify([pod.tolerations, pod.nodeTerms]);
-    const names = known.get(key) ?? nodesFor(pod, open);
-    known.set(key, names);
+    const names = cache.get(key) ?? findEligibleNodes(pod, schedulable);
+    cache.set(key, names);
     return names;
   };
   const byNode = Map.groupBy(pods, ({ node }) => node ?? '');
-  const places = [...byNode].map(([name, own]): [string, PodPlaces] => {
-    const sets = [...new Set(own.map(placesFor))];
-    const stuck = own.filter((pod) => withoutOne(placesFor(pod), name) === 0).length;
+  const places = [...byNode].map(([name, own]): [string, PodDestinations] => {
+    const sets = [...new Set(own.map(getEligibleNodes))];
+    const stuck = own.filter((pod) => countExcluding(getEligibleNodes(pod), name) === 0).length;
     const all = new Set(sets.flatMap((names) => [...names]));
-    return [name, { nodes: withoutOne(all, name), stuck }];
+    return [name, { nodes: countExcluding(all, name), stuck }];
   });
   return Object.fromEntries(places);
 }
 
 /** Returns where the pods of a drained node can move. `name` is the node's Kubernetes name. */
-export function podPlaces({ nodes, evictable, places }: KubernetesReport, name: string): PodPlaces {
+export function getPodDestinations({ nodes, evictable, places }: KubernetesReport, name: string): PodDestinations {
   const reported = places?.[name];
   if (reported) return reported;
-  const others = nodes.filter((node) => node.name !== name && isOpen(node)).length;
+  const others = nodes.filter((node) => node.name !== name && isSchedulable(node)).length;
   return { nodes: others, stuck: others === 0 ? (evictable[name] ?? 0) : 0 };
 }

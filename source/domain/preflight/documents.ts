@@ -1,13 +1,13 @@
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
-import { getMinorVersion, isFrom } from '../minors.ts';
-import { listed } from '../words.ts';
-import type { MachineConfiguration } from './survey.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getMinorVersion, isAtLeastMinor } from '../minors.ts';
+import { formatNameList } from '../words.ts';
+import type { MachineConfigSummary } from './survey.ts';
 
 /**
  * Each kind is listed under the first Talos minor that registers it in pkg/machinery/config/types. The main document
  * has no kind.
  */
-const kindsSince: Readonly<Record<string, string>> = {
+const documentKindsByMinor: Readonly<Record<string, string>> = {
   '1.6': `
     EventSinkConfig KmsgLogConfig NetworkDefaultActionConfig NetworkRuleConfig SideroLinkConfig`,
   '1.7': `
@@ -39,10 +39,10 @@ const kindsSince: Readonly<Record<string, string>> = {
 };
 
 /** A kind that is missing from the table is assumed to be newer than the table. */
-const newest = '1.15';
+const unlistedKindMinor = '1.15';
 
-const firstMinors = new Map(
-  Object.entries(kindsSince).flatMap(([minor, kinds]) =>
+const firstMinorByKind = new Map(
+  Object.entries(documentKindsByMinor).flatMap(([minor, kinds]) =>
     kinds
       .trim()
       .split(/\s+/)
@@ -54,20 +54,20 @@ const firstMinors = new Map(
  * Returns the document kinds that this Talos version does not know, or none if the version is unknown. With such a
  * document on disk, Talos never opens its API, not even in maintenance mode (seen with 1.13.3).
  */
-export function unknownDocuments(kinds: readonly string[], version: string | null): readonly string[] {
-  return kinds.filter((kind) => isFrom(firstMinors.get(kind) ?? newest, version) === false);
+export function findUnsupportedKinds(kinds: readonly string[], version: string | null): readonly string[] {
+  return kinds.filter((kind) => isAtLeastMinor(firstMinorByKind.get(kind) ?? unlistedKindMinor, version) === false);
 }
 
 /** Explains why a node with these document kinds cannot run the Talos version, or returns null if it can. */
 export function findDocumentBlocker(name: string, kinds: readonly string[], version: string): string | null {
-  const unknown = unknownDocuments(kinds, version);
+  const unknown = findUnsupportedKinds(kinds, version);
   if (unknown.length === 0) return null;
   const talos = `Talos ${getMinorVersion(version) ?? version}`;
-  return `${talos} would never respond again on ${name}: it does not know ${listed(unknown)}`;
+  return `${talos} would never respond again on ${name}: it does not know ${formatNameList(unknown)}`;
 }
 
 /** From this version on, `talosctl gen config` writes documents that the previous minor does not know. */
-const firstWithDocuments = '1.12';
+const firstMultiDocumentMinor = '1.12';
 
 /**
  * Explains why a node's configuration prevents going back from `running` to `previous`, or returns null. An unreadable
@@ -75,13 +75,14 @@ const firstWithDocuments = '1.12';
  */
 export function findDowngradeConfigBlocker(
   name: string,
-  configuration: Loaded<MachineConfiguration>,
+  configuration: Loaded<MachineConfigSummary>,
   running: string | null,
   previous: string,
 ): string | null {
-  const blocker = findDocumentBlocker(name, lastValue(configuration)?.documents ?? [], previous);
+  const blocker = findDocumentBlocker(name, getLastValue(configuration)?.documents ?? [], previous);
   const mayHaveOthers =
-    isFrom(firstWithDocuments, running) === true && getMinorVersion(previous) !== getMinorVersion(running ?? '');
+    isAtLeastMinor(firstMultiDocumentMinor, running) === true &&
+    getMinorVersion(previous) !== getMinorVersion(running ?? '');
   if (blocker !== null || !mayHaveOthers) return blocker;
   const reason = configuration.status === 'loading' ? 'it is not read yet' : getLoadError(configuration)?.message;
   return reason === undefined

@@ -1,21 +1,21 @@
-import { listed } from '../words.ts';
+import { formatNameList } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /** A run waits this long for running backups, and as long again for volumes to detach. */
 export const volumeWaitMinutes = 2;
 
 /** An operator delays this pod's eviction until it has lifted a budget or migrated a virtual machine. */
-export interface ReleasedPod {
+export interface OperatorHeldPod {
   readonly pod: string;
   /** This is the operator's display name, e.g. "Longhorn". */
   readonly operator: string;
 }
 
 /** `node` is the node's Kubernetes name. */
-export function releasedPods(
+export function listOperatorHeldPods(
   { blocked, storage = [], virtualMachines = [] }: KubernetesReport,
   node: string,
-): readonly ReleasedPod[] {
+): readonly OperatorHeldPod[] {
   const migrating = virtualMachines
     .filter((machine) => machine.node === node && machine.onEviction === 'moves')
     .flatMap(({ pods }) => pods.map((pod) => ({ pod, operator: 'KubeVirt' })));
@@ -32,17 +32,17 @@ export function releasedPods(
 }
 
 /** Describes what the drain waits for if the node has storage. `node` is the node's Kubernetes name. */
-export function drainWaits(report: KubernetesReport | null, node: string | null): readonly string[] {
+export function describeDrainWaits(report: KubernetesReport | null, node: string | null): readonly string[] {
   const own = report?.nodes.find(({ name }) => name === node);
   if (!report || !own || !(own.hasVolumes || report.storage)) return [];
   const upTo = `up to ${volumeWaitMinutes} min for`;
   const backups = report.storage ? `${upTo} running backups, and ` : '';
-  const released = [...Map.groupBy(releasedPods(report, own.name), ({ operator }) => operator)];
+  const released = [...Map.groupBy(listOperatorHeldPods(report, own.name), ({ operator }) => operator)];
   return [
     `Before talosctl starts, talos-tui drains the node. It waits ${backups}${upTo} volumes to detach.`,
     ...released.map(
       ([operator, pods]) =>
-        `The drain waits until ${operator} allows the eviction of ${listed(pods.map(({ pod }) => pod))}.`,
+        `The drain waits until ${operator} allows the eviction of ${formatNameList(pods.map(({ pod }) => pod))}.`,
     ),
   ];
 }

@@ -1,9 +1,9 @@
-import { isAddress, toCanonicalHost } from '../address.ts';
-import { lastValue } from '../loaded.ts';
-import { type NodeRecord, roleOfNode, triesUntilUnhealthy } from '../node.ts';
-import { isForeignEndpoint } from '../own-endpoint.ts';
+import { isIpAddress, toCanonicalHost } from '../address.ts';
+import { getLastValue } from '../loaded.ts';
+import { failureThreshold, getNodeRole, type NodeRecord } from '../node.ts';
+import { isNonNodeEndpoint } from '../own-endpoint.ts';
 import type { PlanInput } from './plan.ts';
-import type { Survey } from './survey.ts';
+import type { PlanSurvey } from './survey.ts';
 
 /**
  * This classifies an endpoint relative to the node that goes down. Only `another node` is sure to stay up. A `tunnel`
@@ -17,25 +17,33 @@ interface EndpointChoice {
   readonly kind: EndpointKind;
 }
 
-const byWorth: readonly EndpointKind[] = ['another node', 'tunnel', 'host name', 'virtual', 'the node itself'];
+const kindsInPreferenceOrder: readonly EndpointKind[] = [
+  'another node',
+  'tunnel',
+  'host name',
+  'virtual',
+  'the node itself',
+];
 
 /**
  * Prefers another responding control plane, ideally the one in use, and picks the node itself only as a last resort.
  * Workers and silent nodes are excluded because they cannot forward calls.
  */
-export function endpointFor(address: string, input: PlanInput): EndpointChoice {
+export function chooseEndpointForNode(address: string, input: PlanInput): EndpointChoice {
   const { endpoints, endpoint: inUse } = input;
   const usedFirst = [...endpoints].sort((a, b) => Number(b === inUse) - Number(a === inUse));
   const choices = usedFirst.flatMap((endpoint) => {
     const kind = classifyEndpoint(endpoint, address, input);
     return kind === 'none' ? [] : [{ endpoint, kind }];
   });
-  const [best] = choices.sort((a, b) => byWorth.indexOf(a.kind) - byWorth.indexOf(b.kind));
+  const [best] = choices.sort(
+    (a, b) => kindsInPreferenceOrder.indexOf(a.kind) - kindsInPreferenceOrder.indexOf(b.kind),
+  );
   return best ?? { endpoint: null, kind: 'none' };
 }
 
 /** This index maps hosts to the machines that own them, according to the cluster. */
-interface Hosts {
+interface HostIndex {
   /** A node may announce a virtual IP while it holds it, but that is not the node's own address. */
   readonly virtual: ReadonlySet<string>;
   readonly owners: ReadonlyMap<string, NodeRecord>;
@@ -44,21 +52,21 @@ interface Hosts {
 }
 
 /** Returns the virtual IPs from all machine configurations read so far. */
-export function virtualHosts({ nodes }: Survey): ReadonlySet<string> {
-  const configurations = Object.values(nodes).map(({ configuration }) => lastValue(configuration));
+export function getVirtualIps({ nodes }: PlanSurvey): ReadonlySet<string> {
+  const configurations = Object.values(nodes).map(({ configuration }) => getLastValue(configuration));
   return new Set(configurations.flatMap((one) => one?.virtualAddresses.map(toCanonicalHost) ?? []));
 }
 
 /** The index is needed for each of possibly hundreds of nodes, so it is built only once per input. */
-const known = new WeakMap<PlanInput, Hosts>();
+const hostIndexCache = new WeakMap<PlanInput, HostIndex>();
 
-function getHostIndex(input: PlanInput): Hosts {
-  const hosts = known.get(input) ?? collectHosts(input);
-  known.set(input, hosts);
+function getHostIndex(input: PlanInput): HostIndex {
+  const hosts = hostIndexCache.get(input) ?? buildHostIndex(input);
+  hostIndexCache.set(input, hosts);
   return hosts;
 }
 
-function collectHosts({ nodes, survey, memberAddresses }: PlanInput): Hosts {
+function buildHostIndex({ nodes, survey, memberAddresses }: PlanInput): HostIndex {
   const machines = memberAddresses.map((addresses) => addresses.map(toCanonicalHost));
   const addressesByHost = new Map(machines.flatMap((own) => own.map((host) => [host, own] as const)));
   const owners = new Map<string, NodeRecord>();
@@ -68,7 +76,7 @@ function collectHosts({ nodes, survey, memberAddresses }: PlanInput): Hosts {
       if (!owners.has(host)) owners.set(host, node);
     }
   }
-  return { virtual: virtualHosts(survey), owners, listed: new Set(machines.flat()) };
+  return { virtual: getVirtualIps(survey), owners, listed: new Set(machines.flat()) };
 }
 
 /** Returns `none` for a machine that cannot forward calls. */
@@ -82,33 +90,33 @@ function classifyEndpoint(endpoint: string, address: string, input: PlanInput): 
   if (host === toCanonicalHost(address) || (target && (owner === target || isNodeHostname(target, host)))) {
     return 'the node itself';
   }
-  if (owner) return canPassOn(owner, isInUse) ? 'another node' : 'none';
+  if (owner) return canForwardCalls(owner, isInUse) ? 'another node' : 'none';
   if (listed.has(host)) return isInUse ? 'another node' : 'none';
-  if (!isAddress(host)) return host === 'localhost' ? 'tunnel' : 'host name';
+  if (!isIpAddress(host)) return host === 'localhost' ? 'tunnel' : 'host name';
   // The address belongs to no node. Given empty node lists, this call only tests whether it is non-local.
-  return isForeignEndpoint(endpoint, [], []) ? 'virtual' : 'tunnel';
+  return isNonNodeEndpoint(endpoint, [], []) ? 'virtual' : 'tunnel';
 }
 
 /** Host names are not resolved, so only the node's own host name counts as a match. */
 function isNodeHostname(node: NodeRecord, host: string): boolean {
-  const hostname = lastValue(node.facts.hostname) ?? node.announced.hostname;
+  const hostname = getLastValue(node.facts.hostname) ?? node.announced.hostname;
   return hostname !== null && toCanonicalHost(hostname) === host;
 }
 
 /** Only control planes forward calls. A node of unknown role counts if it is the endpoint in use. */
-function canPassOn(node: NodeRecord, isInUse: boolean): boolean {
-  const role = roleOfNode(node);
+function canForwardCalls(node: NodeRecord, isInUse: boolean): boolean {
+  const role = getNodeRole(node);
   return node.contact.state === 'answering' && (role === 'controlplane' || (role === null && isInUse));
 }
 
 /** Lists the other endpoint nodes whose role is still being read. They may turn out to be usable. */
-export function undecidedEndpoints(address: string, input: PlanInput): readonly string[] {
+export function listUnknownRoleEndpoints(address: string, input: PlanInput): readonly string[] {
   const { owners } = getHostIndex(input);
   const target = owners.get(toCanonicalHost(address));
   return input.endpoints.flatMap((endpoint) => {
     const owner = owners.get(toCanonicalHost(endpoint));
-    if (!owner || owner === target || roleOfNode(owner) !== null) return [];
-    const isLoading = owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
+    if (!owner || owner === target || getNodeRole(owner) !== null) return [];
+    const isLoading = owner.facts.machineType.status === 'loading' && owner.contact.failures < failureThreshold;
     return isLoading ? [owner.address] : [];
   });
 }

@@ -1,15 +1,15 @@
-import { etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import type { EtcdSummary, MemberCondition } from '../etcd.ts';
-import type { Role } from '../node.ts';
+import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import type { EtcdMemberCondition, EtcdSummary } from '../etcd.ts';
+import type { NodeRole } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 
-export const etcdUnknownKey = 'etcd-unknown';
+export const etcdUnknownFindingKey = 'etcd-unknown';
 
 /** This describes a node that goes down, and the etcd members that went down before it. */
-export interface Loss {
+export interface EtcdNodeOutage {
   readonly name: string;
   /** This is null if the role is unknown. The node then counts as a control plane. */
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   /** This is null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
   /** If true, the node's member leaves etcd before the node goes down. */
@@ -20,7 +20,7 @@ export interface Loss {
   readonly left: readonly string[];
 }
 
-export interface Rest {
+export interface RemainingQuorum {
   readonly voters: number;
   readonly healthy: number;
   readonly needed: number;
@@ -38,60 +38,63 @@ export interface EtcdBlockers {
   readonly breaks: string | null;
   readonly warnings: readonly string[];
   /** This is null for workers and if the state of etcd is unknown. */
-  readonly rest: Rest | null;
+  readonly rest: RemainingQuorum | null;
 }
 
-const nothing: EtcdBlockers = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
+const noEtcdBlockers: EtcdBlockers = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
 
 /**
  * A node may be taken down only if the other members alone keep quorum, because its own member may be unhealthy or may
  * not come back (docs/dev/talos.md, "Quorum"). An unknown state never counts as safe.
  */
-export function findEtcdBlockers(etcd: EtcdSummary, loss: Loss): EtcdBlockers {
-  const unknown = etcdUnknown(etcd);
-  if (unknown !== null) return { ...nothing, unknown: unknown.message };
-  const members = (etcd.members ?? []).filter(({ id }) => !loss.left.includes(id));
-  if (loss.role === 'worker') return ofWorker(members, loss);
-  const own = members.find(({ id }) => id === loss.memberId);
-  const notCounted = [own?.id, ...loss.down, ...loss.left];
-  const ill = isLostBefore(members, loss)
+export function findEtcdBlockers(etcd: EtcdSummary, outage: EtcdNodeOutage): EtcdBlockers {
+  const unknown = explainUnknownEtcdState(etcd);
+  if (unknown !== null) return { ...noEtcdBlockers, unknown: unknown.message };
+  const members = (etcd.members ?? []).filter(({ id }) => !outage.left.includes(id));
+  if (outage.role === 'worker') return findWorkerEtcdBlockers(members, outage);
+  const own = members.find(({ id }) => id === outage.memberId);
+  const notCounted = [own?.id, ...outage.down, ...outage.left];
+  const unhealthy = isQuorumAlreadyLost(members, outage)
     ? []
     : listEtcdMemberProblems(etcd).filter(
         ({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id),
       );
-  const rest = computeRemainingQuorum(members, loss);
+  const rest = computeRemainingQuorum(members, outage);
   const isOnly = members.filter(({ learner }) => !learner).every((member) => member === own);
   if (own && isOnly) {
     return {
-      ...nothing,
+      ...noEtcdBlockers,
       warnings: ['the only etcd member, so etcd and Kubernetes are down until it is back'],
       rest,
     };
   }
   return {
     unknown: null,
-    ill: ill.map(({ member, sentence }) => ({ id: member.id, sentence })),
-    breaks: rest.held ? null : describeQuorumLoss(rest, loss.name),
-    warnings: loss.leaves && rest.held && rest.tolerates === 0 ? [describeNoFaultTolerance(rest, loss.name)] : [],
+    ill: unhealthy.map(({ member, sentence }) => ({ id: member.id, sentence })),
+    breaks: rest.held ? null : describeQuorumLoss(rest, outage.name),
+    warnings: outage.leaves && rest.held && rest.tolerates === 0 ? [describeNoFaultTolerance(rest, outage.name)] : [],
     rest,
   };
 }
 
 /** If earlier nodes have already cost the quorum, the other members are unhealthy as a result and are not reported. */
-function isLostBefore(members: readonly MemberCondition[], { down }: Loss): boolean {
+function isQuorumAlreadyLost(members: readonly EtcdMemberCondition[], { down }: EtcdNodeOutage): boolean {
   const voters = members.filter(({ learner }) => !learner);
   return !computeQuorum(voters.length, voters.filter(({ id }) => !down.includes(id)).length).held;
 }
 
 /** A worker has no vote. But if etcd has already lost quorum, its pods cannot start elsewhere. */
-function ofWorker(members: readonly MemberCondition[], { name, down }: Loss): EtcdBlockers {
+function findWorkerEtcdBlockers(members: readonly EtcdMemberCondition[], { name, down }: EtcdNodeOutage): EtcdBlockers {
   const voters = members.filter(({ learner }) => !learner);
   const healthy = voters.filter((member) => member.healthy && !down.includes(member.id)).length;
   const rest = { voters: voters.length, healthy, ...computeQuorum(voters.length, healthy) };
-  return rest.held ? nothing : { ...nothing, breaks: describeQuorumLoss(rest, name) };
+  return rest.held ? noEtcdBlockers : { ...noEtcdBlockers, breaks: describeQuorumLoss(rest, name) };
 }
 
-function computeRemainingQuorum(members: readonly MemberCondition[], { memberId, leaves, down }: Loss): Rest {
+function computeRemainingQuorum(
+  members: readonly EtcdMemberCondition[],
+  { memberId, leaves, down }: EtcdNodeOutage,
+): RemainingQuorum {
   const voters = members.filter(({ learner }) => !learner);
   const others = voters.filter(({ id }) => id !== memberId);
   const isOwnVote = others.length < voters.length;
@@ -102,14 +105,14 @@ function computeRemainingQuorum(members: readonly MemberCondition[], { memberId,
   return { voters: count, healthy, ...computeQuorum(count, healthy) };
 }
 
-const formatMemberCounts = ({ healthy, voters, needed }: Rest): string =>
+const formatMemberCounts = ({ healthy, voters, needed }: RemainingQuorum): string =>
   `${healthy} of ${voters} ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`;
 
-function describeQuorumLoss(rest: Rest, name: string): string {
+function describeQuorumLoss(rest: RemainingQuorum, name: string): string {
   return `etcd would have no quorum without ${name}: ${formatMemberCounts(rest)}`;
 }
 
-function describeNoFaultTolerance({ voters }: Rest, name: string): string {
+function describeNoFaultTolerance({ voters }: RemainingQuorum, name: string): string {
   const left = voters === 1 ? '1 member stays' : `${voters} members stay`;
   return `${name} leaves etcd; ${left}, and etcd cannot lose another`;
 }

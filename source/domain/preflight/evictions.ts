@@ -1,14 +1,14 @@
-import { durationText } from '../duration.ts';
-import { listed } from '../words.ts';
+import { formatDuration } from '../duration.ts';
+import { formatNameList } from '../words.ts';
 import { evictionRemedy } from './disruptions.ts';
-import { finding } from './finding.ts';
+import { makeFinding } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
 /**
  * Lists the evictions that will still be refused after the node is cordoned, each with a remedy. Budgets explained by a
  * storage hazard are left to the storage check. `node` is the node's Kubernetes name.
  */
-export function heldEvictions(
+export function listRefusedEvictions(
   { blocked, storage = [] }: KubernetesReport,
   node: string,
 ): readonly (BlockedEviction & { readonly remedy: string })[] {
@@ -19,7 +19,7 @@ export function heldEvictions(
         liftedBudgets.includes(budget) ||
         hazards.some((one) => one.node === node && one.budget === budget && one.status === 'blocked'),
     );
-  const usualRemedy = (eviction: BlockedEviction): string =>
+  const defaultRemedy = (eviction: BlockedEviction): string =>
     systems.length === storage.length || eviction.isIrreversible
       ? evictionRemedy(eviction)
       : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${evictionRemedy(eviction)}`;
@@ -27,13 +27,13 @@ export function heldEvictions(
     .filter((eviction) => eviction.node === node && !isKnown(eviction))
     .map((eviction) => {
       const healing = systems.find(({ healingBudgets }) => healingBudgets.includes(eviction.budget));
-      const remedy = healing ? `wait until ${healing.title} has recovered` : usualRemedy(eviction);
+      const remedy = healing ? `wait until ${healing.title} has recovered` : defaultRemedy(eviction);
       return { ...eviction, remedy };
     });
 }
 
 /** A node that drains itself gives each pod this long, whatever the pod requests (Client.Drain in Talos). */
-const talosGrace = 60;
+const talosDrainGraceSeconds = 60;
 
 export interface DrainedNode {
   /** This is the node's Kubernetes name. */
@@ -52,7 +52,7 @@ function isDrainedByRun({ nodes, storage }: KubernetesReport, name: string, down
  * @param timeout - the drain timeout of talos-tui and talosctl, in seconds
  * @param downAtOnce - the maximum number of nodes that are down at the same time
  */
-export function slowPodFindings(
+export function checkSlowPods(
   report: KubernetesReport,
   nodes: readonly DrainedNode[],
   timeout: number,
@@ -62,18 +62,18 @@ export function slowPodFindings(
   const isLeftToTalos = ({ kubernetes, drainsItself }: DrainedNode): boolean =>
     drainsItself && !isDrainedByRun(report, kubernetes, downAtOnce);
   return [...Map.groupBy(nodes, isLeftToTalos)].flatMap(([byTalos, same]) => {
-    const limit = byTalos ? talosGrace : timeout;
+    const limit = byTalos ? talosDrainGraceSeconds : timeout;
     const names = new Set(same.map(({ kubernetes }) => kubernetes));
     const pods = slow
       .filter(({ node, seconds }) => names.has(node) && seconds > limit)
       .toSorted((one, other) => other.seconds - one.seconds);
     const [slowest] = pods;
     if (!slowest) return [];
-    const need = `${listed(pods.map(({ pod }) => pod))} may take up to ${durationText(slowest.seconds * 1000)} to stop`;
-    const given = durationText(limit * 1000);
+    const need = `${formatNameList(pods.map(({ pod }) => pod))} may take up to ${formatDuration(slowest.seconds * 1000)} to stop`;
+    const given = formatDuration(limit * 1000);
     return byTalos
-      ? finding('warning', `${need}, but Talos kills a pod after ${given}`, 'if that matters, drain the node first')
-      : finding(
+      ? makeFinding('warning', `${need}, but Talos kills a pod after ${given}`, 'if that matters, drain the node first')
+      : makeFinding(
           'warning',
           `${need}, but the drain times out after ${given}`,
           'if that happens, raise upgrade.drainTimeout in config.json',

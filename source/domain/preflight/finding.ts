@@ -2,7 +2,7 @@ import type { BlockerOverride, Check, CheckStatus } from './plan.ts';
 import type { Finding } from './survey.ts';
 
 /** Without an address, the finding is about the cluster. A blocker with a `key` can be overridden. */
-export function finding(
+export function makeFinding(
   status: Finding['status'],
   reason: string,
   remedy: string | null,
@@ -24,7 +24,7 @@ export function finding(
 }
 
 /** Creates a blocker whose remedy also says how to override it. */
-export function overridable(
+export function makeOverridableBlocker(
   key: string,
   reason: string,
   fix: string,
@@ -32,7 +32,7 @@ export function overridable(
 ): Finding {
   const offer = `type ${node.name} to continue anyway`;
   const remedy = fix.endsWith('.') ? `${fix} Or ${offer}.` : `${fix}, or ${offer}`;
-  return { ...finding('blocked', reason, remedy, { address: node.address, key }), fix };
+  return { ...makeFinding('blocked', reason, remedy, { address: node.address, key }), fix };
 }
 
 /** Sets `isOverridden` on the findings that one of the overrides covers. */
@@ -50,7 +50,7 @@ function withOverrides<Id extends string>(
   }));
 }
 
-export interface CheckFindings<Id> {
+export interface CheckDraft<Id> {
   readonly id: Id;
   readonly title: string;
   /** This summary is shown if the check passes. */
@@ -72,8 +72,8 @@ function deriveCheckStatus(findings: readonly Finding[], isReading: boolean, isN
 }
 
 /** A check can block before everything has been read, but it can pass only afterwards. */
-export function checkFrom<Id extends string>(
-  source: CheckFindings<Id>,
+export function buildCheck<Id extends string>(
+  source: CheckDraft<Id>,
   overrides: readonly BlockerOverride<Id, string | null>[],
 ): Omit<Check, 'id'> & { readonly id: Id } {
   const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = source;
@@ -94,16 +94,18 @@ export function checkFrom<Id extends string>(
 }
 
 /** Lists the blockers that can still be overridden. Blockers with the same node and key count as one. */
-export function openBlockers(findings: readonly Finding[]): readonly Finding[] {
+export function listOpenBlockers(findings: readonly Finding[]): readonly Finding[] {
   const open = findings.filter((one) => one.status === 'blocked' && one.canOverride && !one.isOverridden);
   return open.filter((one) => open.find(({ address, key }) => address === one.address && key === one.key) === one);
 }
 
 /** Returns, for each node, the blocker that typing the node's name would override. */
-export function nextBlockers(findings: readonly Finding[]): readonly Finding[] {
-  return [...Map.groupBy(openBlockers(findings), ({ address }) => address).values()].flatMap((own) => own.slice(0, 1));
+export function pickNextBlockerPerNode(findings: readonly Finding[]): readonly Finding[] {
+  return [...Map.groupBy(listOpenBlockers(findings), ({ address }) => address).values()].flatMap((own) =>
+    own.slice(0, 1),
+  );
 }
 
 /** This blocker belongs to no node, so it cannot be overridden. */
-export const blocked = (reason: string, remedy: string | null) => finding('blocked', reason, remedy);
-export const warning = (reason: string, remedy: string | null) => finding('warning', reason, remedy);
+export const clusterBlocker = (reason: string, remedy: string | null) => makeFinding('blocked', reason, remedy);
+export const clusterWarning = (reason: string, remedy: string | null) => makeFinding('warning', reason, remedy);

@@ -1,23 +1,26 @@
-import { examineKubernetes } from '../doctor/kubernetes.ts';
-import { liveView } from '../doctor/patient.ts';
-import { type Loaded, lastValue, loading } from '../loaded.ts';
+import { checkKubernetesNode } from '../doctor/kubernetes.ts';
+import { withoutNodeDetails } from '../doctor/patient.ts';
+import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
-import { counted } from '../words.ts';
-import { asOfNow } from './answers.ts';
-import { podPlaces } from './disruptions.ts';
-import { finding } from './finding.ts';
+import { pluralize } from '../words.ts';
+import { markStaleIfSilent } from './answers.ts';
+import { getPodDestinations } from './disruptions.ts';
+import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
 /** Returns the node's own view of its Kubernetes Node object. */
 export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
   const node = nodes.find((candidate) => candidate.address === address);
-  return node ? asOfNow(node, node.facts.kubernetes) : loading;
+  return node ? markStaleIfSilent(node, node.facts.kubernetes) : loadingState;
 }
 
 /** Falls back to the node's own name. */
-export function kubernetesName(input: PlanInput, node: { readonly address: string; readonly name: string }): string {
-  return lastValue(getKubernetesNodeFact(input, node.address))?.name ?? node.name;
+export function getKubernetesNodeName(
+  input: PlanInput,
+  node: { readonly address: string; readonly name: string },
+): string {
+  return getLastValue(getKubernetesNodeFact(input, node.address))?.name ?? node.name;
 }
 
 /** Uses both the doctor's findings and the Kubernetes API, which may report the condition earlier. */
@@ -26,22 +29,22 @@ export function filterNodesWithFinding<T extends Pick<NodePlan, 'address' | 'nam
   what: 'kubernetes' | 'cordon',
   input: PlanInput,
 ): readonly T[] {
-  const listed = lastValue(input.survey.cluster.kubernetes)?.nodes ?? [];
+  const listed = getLastValue(input.survey.cluster.kubernetes)?.nodes ?? [];
   const isSo = ({ ready, cordoned }: (typeof listed)[number]) => (what === 'cordon' ? cordoned : !ready);
   const names = new Set(listed.filter(isSo).map(({ name }) => name));
   const found = input.nodes
-    .flatMap((node) => examineKubernetes(liveView(node, input.now)).findings)
+    .flatMap((node) => checkKubernetesNode(withoutNodeDetails(node, input.now)).findings)
     .filter(({ name }) => name === what);
   const addresses = new Set(found.map(({ node }) => node));
-  return nodes.filter((node) => addresses.has(node.address) || names.has(kubernetesName(input, node)));
+  return nodes.filter((node) => addresses.has(node.address) || names.has(getKubernetesNodeName(input, node)));
 }
 
 /** Warns about pods that no other node can take, which stay down until this node is back. */
-export function stuckFindings(
+export function checkUnmovablePods(
   report: KubernetesReport,
   { name, address, kubernetes }: Readonly<Record<'name' | 'address' | 'kubernetes', string>>,
 ): readonly Finding[] {
-  const { stuck } = podPlaces(report, kubernetes);
+  const { stuck } = getPodDestinations(report, kubernetes);
   if (stuck === 0) return [];
   const isAlone = report.nodes.length === 1;
   const reason = isAlone
@@ -49,9 +52,9 @@ export function stuckFindings(
     : 'every other node is cordoned, not Ready, tainted or not selected';
   const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
   return [
-    finding(
+    makeFinding(
       'warning',
-      `${counted(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
+      `${pluralize(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
       `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${way}`,
       { address },
     ),

@@ -1,28 +1,28 @@
 import { talosctlLine } from '../command-line.ts';
-import { placeChanges } from '../history.ts';
-import { type Installations, inferInstallations, type NextBoot, predictNextBoot } from '../installations.ts';
+import { mapChangesToNodes } from '../history.ts';
+import { type DiskInstallations, inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { bootedAt } from '../on-the-way.ts';
-import { finding } from './finding.ts';
+import { getBootTime } from '../on-the-way.ts';
+import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
-import { type Finding, getNodeSurvey, type Survey } from './survey.ts';
+import { type Finding, getNodeSurvey, type PlanSurvey } from './survey.ts';
 
 /** Returns null if the version is unknown. A stale value is ignored because it may be from an earlier boot. */
-export function getDefaultBootVersion(survey: Survey, address: string): string | null {
+export function getDefaultBootVersion(survey: PlanSurvey, address: string): string | null {
   const { defaultVersion } = getNodeSurvey(survey, address);
   return defaultVersion.status === 'ok' ? defaultVersion.value : null;
 }
 
-function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record: NodeRecord): Installations {
-  const [at, version] = [bootedAt(record), getTalosVersion(record)];
+function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record: NodeRecord): DiskInstallations {
+  const [at, version] = [getBootTime(record), getTalosVersion(record)];
   if (!past || at === null) return { other: null, upgrade: null };
-  const changes = placeChanges(past.changes, nodes).filter(({ node }) => node === record.address);
+  const changes = mapChangesToNodes(past.changes, nodes).filter(({ node }) => node === record.address);
   return inferInstallations(changes, past.boots[record.address] ?? [], { at, version });
 }
 
 /** Returns null unless there is evidence that the next boot starts another version. */
-export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | null {
+export function findNextBootChange(input: PlanInput, record: NodeRecord): NextBootVersion | null {
   const running = getTalosVersion(record);
   const defaultVersion = getDefaultBootVersion(input.survey, record.address);
   if (running === null || running === defaultVersion) return null;
@@ -30,7 +30,7 @@ export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | nul
 }
 
 /** Returns the version that a rollback boots, if known. `isRead` means that the machine itself confirms it. */
-export function rollbackTarget(
+export function findRollbackTarget(
   input: PlanInput,
   record: NodeRecord,
 ): { readonly version: string; readonly isRead: boolean } | null {
@@ -46,25 +46,25 @@ export function rollbackTarget(
  * Reports a node whose next boot would start another version. An upgrade keeps the default installation and deletes the
  * other, which in this case is the running one.
  */
-export function nextBootFindings(
+export function checkNextBoot(
   input: PlanInput,
   record: NodeRecord,
   name: string,
   isUpgrade = false,
 ): readonly Finding[] {
-  const next = nextBootIn(input, record);
+  const next = findNextBootChange(input, record);
   if (next === null) return [];
   const [{ address }, { version }, running] = [record, next, getTalosVersion(record)];
   const rollback = talosctlLine('-n', address, 'rollback');
   const effect = isUpgrade
     ? `an upgrade deletes ${running}, which runs, and keeps ${version}`
     : `its next boot starts ${version}, not ${running}`;
-  const warning = (reason: string, remedy: string | null) => [finding('warning', reason, remedy, { address })];
+  const warning = (reason: string, remedy: string | null) => [makeFinding('warning', reason, remedy, { address })];
   switch (next.state) {
     case 'did not boot': {
       const reason = `${version} did not boot on ${name}, but is still the default: ${effect}`;
       const remedy = `roll back first, which makes ${running} the default: ${rollback}`;
-      return [finding('blocked', reason, remedy, { address, key: 'boot-default' })];
+      return [makeFinding('blocked', reason, remedy, { address, key: 'boot-default' })];
     }
     case 'installed':
       return warning(`${name} has ${version} installed: ${effect}`, isUpgrade ? 'reboot it first' : null);

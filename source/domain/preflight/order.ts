@@ -1,17 +1,17 @@
-import { type NodeRecord, type Role, roleOfNode } from '../node.ts';
-import type { Choices } from './plan.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
+import type { UpgradeChoices } from './plan.ts';
 
-interface OrderQuestion {
+interface NodeOrderInput {
   /** Nodes to upgrade, as listed. */
   readonly nodes: readonly NodeRecord[];
   /** The etcd leader's node; null if unknown. */
   readonly leaderAddress: string | null;
   /** This is set if only one API server is serving and the others are down. */
   readonly lastServerAddress?: string | null;
-  readonly choices: Pick<Choices, 'order' | 'sequence' | 'canary'>;
+  readonly choices: Pick<UpgradeChoices, 'order' | 'sequence' | 'canary'>;
 }
 
-interface Place {
+interface NodePosition {
   readonly address: string;
   /** This explains the position, e.g. "etcd leader, last of the control planes". It is null if there is no reason. */
   readonly place: string | null;
@@ -20,20 +20,20 @@ interface Place {
 const getAddresses = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
 
 /** Returns the control planes' addresses in list order, with `last` moved to the end. */
-function controlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
-  const addresses = getAddresses(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
+function orderControlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
+  const addresses = getAddresses(nodes.filter((node) => getNodeRole(node) === 'controlplane'));
   return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
 }
 
 /** Nodes with an unknown role come last, because they may be control planes. */
-function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuestion): readonly string[] {
-  const ofRole = (role: Role | null) => getAddresses(nodes.filter((node) => roleOfNode(node) === role));
-  const [first, workers] = [controlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
+function orderByRole({ nodes, leaderAddress, lastServerAddress, choices }: NodeOrderInput): readonly string[] {
+  const ofRole = (role: NodeRole | null) => getAddresses(nodes.filter((node) => getNodeRole(node) === role));
+  const [first, workers] = [orderControlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
   const known = choices.order === 'controlplanes-first' ? [...first, ...workers] : [...workers, ...first];
   return [...known, ...ofRole(null)];
 }
 
-function moved(addresses: readonly string[], first: readonly string[]): readonly string[] {
+function moveToFront(addresses: readonly string[], first: readonly string[]): readonly string[] {
   const present = [...new Set(first)].filter((address) => addresses.includes(address));
   return [...present, ...addresses.filter((address) => !present.includes(address))];
 }
@@ -42,14 +42,14 @@ function moved(addresses: readonly string[], first: readonly string[]): readonly
  * Orders the upgrades: the canary, then the user's sequence, then the rest by role. The etcd leader is the last control
  * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
-export function orderNodes(question: OrderQuestion): readonly Place[] {
+export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
   const { nodes, leaderAddress, lastServerAddress, choices } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
-  const computed = moved(byRole(question), canary);
-  const addresses = moved(moved(computed, choices.sequence), canary);
-  const several = controlPlanes(nodes, leaderAddress).length > 1;
+  const computed = moveToFront(orderByRole(question), canary);
+  const addresses = moveToFront(moveToFront(computed, choices.sequence), canary);
+  const several = orderControlPlanes(nodes, leaderAddress).length > 1;
   const ordinal = new Map(computed.map((address, index) => [address, index]));
-  return addresses.map((address, index): Place => {
+  return addresses.map((address, index): NodePosition => {
     const isLeader = address === leaderAddress && several;
     const leader = isLeader ? ['etcd leader'] : [];
     if (address === choices.canary) return { address, place: ['canary', ...leader].join(', ') };

@@ -1,15 +1,17 @@
 import { talosctlLine } from '../command-line.ts';
-import type { Pending } from '../drift/node-drift.ts';
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
-import { finding } from './finding.ts';
-import { type Finding, getNodeSurvey, type MachineConfiguration, type Survey } from './survey.ts';
+import type { PendingConfigKind } from '../drift/node-drift.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { makeFinding } from './finding.ts';
+import { type Finding, getNodeSurvey, type MachineConfigSummary, type PlanSurvey } from './survey.ts';
 
 interface NamedNode {
   readonly name: string;
   readonly address: string;
 }
 
-const warnings = (address: string): Readonly<Record<Pending, readonly [reason: string, remedy: string]>> => ({
+const getPendingWarnings = (
+  address: string,
+): Readonly<Record<PendingConfigKind, readonly [reason: string, remedy: string]>> => ({
   staged: [
     'has a staged configuration, which takes effect when it boots',
     `to see both, run: ${talosctlLine('get', 'machineconfig', '-o', 'yaml', '-n', address)}`,
@@ -17,27 +19,27 @@ const warnings = (address: string): Readonly<Record<Pending, readonly [reason: s
   trial: ['has a configuration on trial, which is lost when it boots', 'keep it first, or wait until it reverts'],
 });
 
-export type PendingConfiguration = Loaded<Pick<MachineConfiguration, 'pending'>>;
+export type PendingConfiguration = Loaded<Pick<MachineConfigSummary, 'pending'>>;
 
 /** Warns if a node will boot with a different configuration. Talos before 1.10 does not report this. */
-function knownFindings(configuration: PendingConfiguration, { name, address }: NamedNode): readonly Finding[] {
-  const pending = lastValue(configuration)?.pending;
+function checkKnownPending(configuration: PendingConfiguration, { name, address }: NamedNode): readonly Finding[] {
+  const pending = getLastValue(configuration)?.pending;
   if (pending === undefined) return [];
-  const [reason, remedy] = warnings(address)[pending];
-  return [finding('warning', `${name} ${reason}`, remedy, { address })];
+  const [reason, remedy] = getPendingWarnings(address)[pending];
+  return [makeFinding('warning', `${name} ${reason}`, remedy, { address })];
 }
 
 /** Warns if a configuration is staged or on trial, and also if the configuration cannot be read. */
-export function bootFindings(configuration: PendingConfiguration, node: NamedNode): readonly Finding[] {
+export function checkPendingConfig(configuration: PendingConfiguration, node: NamedNode): readonly Finding[] {
   const { name, address } = node;
   const error = getLoadError(configuration);
-  if (!error) return knownFindings(configuration, node);
+  if (!error) return checkKnownPending(configuration, node);
   const reason = `unknown whether ${name} has a configuration staged or on trial: ${error.message}`;
-  return [finding('warning', reason, null, { address })];
+  return [makeFinding('warning', reason, null, { address })];
 }
 
-export const pendingFindings = (survey: Survey, node: NamedNode): readonly Finding[] =>
-  knownFindings(getNodeSurvey(survey, node.address).configuration, node);
+export const checkSurveyKnownPending = (survey: PlanSurvey, node: NamedNode): readonly Finding[] =>
+  checkKnownPending(getNodeSurvey(survey, node.address).configuration, node);
 
-export const pendingOrUnknown = (survey: Survey, node: NamedNode): readonly Finding[] =>
-  bootFindings(getNodeSurvey(survey, node.address).configuration, node);
+export const checkSurveyPendingConfig = (survey: PlanSurvey, node: NamedNode): readonly Finding[] =>
+  checkPendingConfig(getNodeSurvey(survey, node.address).configuration, node);

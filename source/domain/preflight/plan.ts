@@ -2,30 +2,30 @@ import type { DoctorFinding } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
-import type { NodeRecord, Role } from '../node.ts';
+import type { NodeRecord, NodeRole } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
 import type { SchematicEdit } from '../schematic-change.ts';
-import type { Finding, Survey } from './survey.ts';
+import type { Finding, PlanSurvey } from './survey.ts';
 
-export type Order = 'controlplanes-first' | 'workers-first';
+export type UpgradeOrder = 'controlplanes-first' | 'workers-first';
 
 /** These choices come from the user or the configuration. Addresses are as passed to `-n`. */
-export interface Choices {
+export interface UpgradeChoices {
   readonly target: UpgradeTarget;
-  readonly order: Order;
+  readonly order: UpgradeOrder;
   /** This is the user's own order. Addresses that are not listed follow in the computed order. */
   readonly sequence: readonly string[];
   readonly leftOut: readonly string[];
   /** The canary node is upgraded first, whatever its role. */
   readonly canary: string | null;
   /** The user overrode these blockers by typing the node's name. */
-  readonly overrides: readonly Override[];
+  readonly overrides: readonly UpgradeOverride[];
   /** The timeout is in seconds. */
   readonly drainTimeout: number;
 }
 
 /** This placeholder is for code that needs a `PlanInput` but does not plan an upgrade. */
-export const noChoices: Choices = {
+export const defaultUpgradeChoices: UpgradeChoices = {
   target: { version: null, image: null },
   order: 'controlplanes-first',
   sequence: [],
@@ -43,7 +43,7 @@ export interface BlockerOverride<Id, Address> {
   readonly key?: string | undefined;
 }
 
-export type Override = BlockerOverride<CheckId, string>;
+export type UpgradeOverride = BlockerOverride<CheckId, string>;
 
 export interface PlanInput {
   readonly now: number;
@@ -65,12 +65,12 @@ export interface PlanInput {
   readonly trouble: Failure | null;
   /** These are the problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
-  readonly survey: Survey;
+  readonly survey: PlanSurvey;
   readonly releases: ReleaseTable;
-  readonly choices: Choices;
+  readonly choices: UpgradeChoices;
 }
 
-export interface TalosStep {
+export interface TalosUpgradeStep {
   readonly kind: 'talos';
   /** This is the oldest version that runs before the step. */
   readonly from: string;
@@ -82,7 +82,7 @@ export interface TalosStep {
 }
 
 /** This Kubernetes upgrade is required before the next Talos step. */
-export interface KubernetesStep {
+export interface KubernetesUpgradeStep {
   readonly kind: 'kubernetes';
   readonly from: string;
   readonly to: string;
@@ -90,7 +90,7 @@ export interface KubernetesStep {
   readonly why: string;
 }
 
-export type PathStep = TalosStep | KubernetesStep;
+export type PathStep = TalosUpgradeStep | KubernetesUpgradeStep;
 
 export interface UpgradePath {
   /** Only the first step is planned now. The list is empty if every node is at the target version. */
@@ -126,7 +126,7 @@ export interface ImageRefusal {
 }
 
 /** This says whether the step upgrades a node. `newer` means that the node is already past the target. */
-export type NodePart = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
+export type NodeParticipation = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
 
 export interface PlannedCommand {
   /** This is the configured talosctl program. */
@@ -141,8 +141,8 @@ export interface NodePlan {
   readonly address: string;
   /** This is the host name, or the address if the name is unknown. */
   readonly name: string;
-  readonly role: Role | null;
-  readonly part: NodePart;
+  readonly role: NodeRole | null;
+  readonly part: NodeParticipation;
   /** These are the versions before and after the step. Each is null if it is unknown. */
   readonly from: string | null;
   readonly to: string | null;
@@ -210,11 +210,11 @@ export interface PlannedStep {
   readonly commands: readonly PlannedCommand[];
 }
 
-export interface Plan {
+export interface UpgradePlan {
   readonly target: UpgradeTarget;
   readonly path: UpgradePath;
   /** This is the step being planned, or null if Kubernetes must be upgraded first or there is nothing to do. */
-  readonly step: TalosStep | null;
+  readonly step: TalosUpgradeStep | null;
   /** The nodes to upgrade come first, in execution order. The others follow in list order. */
   readonly nodes: readonly NodePlan[];
   readonly checks: readonly Check[];

@@ -1,15 +1,15 @@
-import { getLoadError, lastValue } from '../loaded.ts';
-import { getMinorVersion, isFrom, minorDistance } from '../minors.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
+import { getMinorDistance, getMinorVersion, isAtLeastMinor } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
-import { endpointFor } from './endpoint.ts';
+import { chooseEndpointForNode } from './endpoint.ts';
 import type {
-  KubernetesStep,
+  KubernetesUpgradeStep,
   NodePlan,
   PlanInput,
   PlannedCommand,
   PlannedStep,
-  TalosStep,
+  TalosUpgradeStep,
   UpgradePath,
 } from './plan.ts';
 import { getNodeSurvey, type TalosctlProgram } from './survey.ts';
@@ -18,7 +18,7 @@ import { getNodeSurvey, type TalosctlProgram } from './survey.ts';
  * Picks the talosctl configured for the node's minor, or else the default one, which is first in `programs`.
  * @throws RangeError if `programs` is empty
  */
-export function programFor(nodeVersion: string | null, programs: readonly TalosctlProgram[]): TalosctlProgram {
+export function chooseTalosctl(nodeVersion: string | null, programs: readonly TalosctlProgram[]): TalosctlProgram {
   const minor = nodeVersion === null ? null : getMinorVersion(nodeVersion);
   const own = minor === null ? undefined : programs.find((program) => program.minor === minor);
   const program = own ?? programs.find((candidate) => candidate.minor === null) ?? programs[0];
@@ -27,12 +27,12 @@ export function programFor(nodeVersion: string | null, programs: readonly Talosc
 }
 
 /** This compares the versions of talosctl and a node's Talos. More than one minor apart is `too far`. */
-type Skew = 'same' | 'adjacent' | 'too far' | 'not known';
+type VersionSkew = 'same' | 'adjacent' | 'too far' | 'not known';
 
-export function getVersionSkew({ version }: TalosctlProgram, nodeVersion: string | null): Skew {
-  const [client, node] = [getMinorVersion(lastValue(version) ?? ''), getMinorVersion(nodeVersion ?? '')];
+export function getVersionSkew({ version }: TalosctlProgram, nodeVersion: string | null): VersionSkew {
+  const [client, node] = [getMinorVersion(getLastValue(version) ?? ''), getMinorVersion(nodeVersion ?? '')];
   if (client === null || node === null) return 'not known';
-  const distance = Math.abs(minorDistance(client, node));
+  const distance = Math.abs(getMinorDistance(client, node));
   if (distance === 0) return 'same';
   return distance === 1 ? 'adjacent' : 'too far';
 }
@@ -50,7 +50,7 @@ export interface UpgradeCommandInput {
 }
 
 /** 30 minutes is also talosctl's default. It is passed explicitly so that users can see it. */
-const waiting = ['--wait', '--timeout', '30m'];
+const waitFlags = ['--wait', '--timeout', '30m'];
 
 /**
  * Returns null if the node's version is unknown, because the wrong flags could wipe the node.
@@ -59,43 +59,47 @@ const waiting = ['--wait', '--timeout', '30m'];
  * Since 1.13, talosctl itself pulls, installs, drains, reboots and uncordons (its upgrade.go). With `--legacy`, and on
  * older nodes, it leaves all that to the node and ignores the drain flags.
  */
-export function upgradeCommand(input: UpgradeCommandInput): readonly string[] | null {
+export function buildUpgradeArgs(input: UpgradeCommandInput): readonly string[] | null {
   const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
   if (getMinorVersion(nodeVersion) === null) return null;
   const upgrade = ['upgrade', '--image', image];
-  const isNewProgram = isFrom('1.13', talosctlVersion) === true;
+  const isNewProgram = isAtLeastMinor('1.13', talosctlVersion) === true;
   const progress = isNewProgram ? ['--progress', 'plain'] : [];
-  if (!isFrom('1.8', nodeVersion)) return [...upgrade, '--preserve', ...waiting, ...progress];
-  if (!isNewProgram || !isFrom('1.13', nodeVersion)) return [...upgrade, ...waiting, ...progress];
-  if (isLegacyForced) return [...upgrade, '--legacy', ...waiting, ...progress];
+  if (!isAtLeastMinor('1.8', nodeVersion)) return [...upgrade, '--preserve', ...waitFlags, ...progress];
+  if (!isNewProgram || !isAtLeastMinor('1.13', nodeVersion)) return [...upgrade, ...waitFlags, ...progress];
+  if (isLegacyForced) return [...upgrade, '--legacy', ...waitFlags, ...progress];
   const drained = drain === null ? ['--drain=false'] : ['--drain-timeout', `${drain.timeoutSeconds}s`];
   return [...upgrade, ...progress, ...drained];
 }
 
 /** The installer is pulled into Talos' own image store, where the upgrade expects it. */
-export function pullCommand(image: string): readonly string[] {
+export function buildImagePullArgs(image: string): readonly string[] {
   return ['image', 'pull', '--namespace', 'system', image];
 }
 
 /** `path` is where the etcd snapshot is saved on the local machine. */
-export function snapshotCommand(path: string): readonly string[] {
+export function buildSnapshotArgs(path: string): readonly string[] {
   return ['etcd', 'snapshot', path];
 }
 
 /** Planned commands with this program are run in a shell and find their nodes themselves. */
-export const ownProgram = 'talos-tui';
+export const talosTuiProgramName = 'talos-tui';
 
 /** Returns null if no endpoint reaches the node. */
-export function commandOn(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
-  const { endpoint } = endpointFor(node.address, input);
+export function planCommandOnNode(
+  input: PlanInput,
+  node: NodeRecord,
+  command: readonly string[],
+): PlannedCommand | null {
+  const { endpoint } = chooseEndpointForNode(node.address, input);
   if (endpoint === null) return null;
-  const { path } = programFor(getTalosVersion(node), input.survey.cluster.programs);
+  const { path } = chooseTalosctl(getTalosVersion(node), input.survey.cluster.programs);
   return { program: path, command, endpoint, node: node.address };
 }
 
 function isCordoned(input: PlanInput, node: NodeRecord): boolean {
-  const kubernetes = lastValue(node.facts.kubernetes);
-  const report = lastValue(input.survey.cluster.kubernetes);
+  const kubernetes = getLastValue(node.facts.kubernetes);
+  const report = getLastValue(input.survey.cluster.kubernetes);
   const listed = report?.nodes.find(({ name }) => name === kubernetes?.name);
   return (kubernetes?.cordoned ?? false) || (listed?.cordoned ?? false);
 }
@@ -116,11 +120,11 @@ function chooseDrainOptions(input: PlanInput, node: NodeRecord): { readonly time
  * its boot loader or configuration is unknown, `--legacy` is the safe choice.
  */
 function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
-  if (isFrom('1.13', getTalosVersion(node)) !== true) return false;
+  if (isAtLeastMinor('1.13', getTalosVersion(node)) !== true) return false;
   const { security, configuration } = getNodeSurvey(input.survey, node.address);
-  const state = lastValue(security);
+  const state = getLastValue(security);
   const isUki = state?.bootedWithUki ?? state?.secureBoot ?? false;
-  const read = lastValue(configuration);
+  const read = getLastValue(configuration);
   const mayHaveArguments =
     read === null
       ? configuration.status === 'failed'
@@ -131,31 +135,31 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
 export function planUpgradeCommand(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
   const nodeVersion = getTalosVersion(node);
   if (nodeVersion === null) return null;
-  const program = programFor(nodeVersion, input.survey.cluster.programs);
-  const command = upgradeCommand({
+  const program = chooseTalosctl(nodeVersion, input.survey.cluster.programs);
+  const command = buildUpgradeArgs({
     nodeVersion,
-    talosctlVersion: lastValue(program.version),
+    talosctlVersion: getLastValue(program.version),
     image,
     drain: chooseDrainOptions(input, node),
     isLegacyForced: isLegacyForced(input, node),
   });
-  return command && commandOn(input, node, command);
+  return command && planCommandOnNode(input, node, command);
 }
 
 /** The pull uses the same endpoint and talosctl as the upgrade. */
 function planPullCommand({ command, image }: NodePlan): PlannedCommand | null {
-  return command && image?.image ? { ...command, command: pullCommand(image.image) } : null;
+  return command && image?.image ? { ...command, command: buildImagePullArgs(image.image) } : null;
 }
 
 /** Uses a control plane with a healthy etcd member, or returns null. `name` becomes part of the file name. */
-export function plannedSnapshot(input: PlanInput, name: string): PlannedCommand | null {
+export function planSnapshotCommand(input: PlanInput, name: string): PlannedCommand | null {
   const healthy = (input.etcd.members ?? []).filter((member) => member.healthy && !member.learner);
   const node = healthy
     .map(({ address }) => input.nodes.find((one) => one.address === address))
     .find((one) => one?.contact.state === 'answering');
   if (!node) return null;
   const cluster = input.clusterName.replace(/[^A-Za-z0-9._-]+/g, '-');
-  return commandOn(input, node, snapshotCommand(`etcd-${cluster}-${name}.db`));
+  return planCommandOnNode(input, node, buildSnapshotArgs(`etcd-${cluster}-${name}.db`));
 }
 
 const isCommand = (command: PlannedCommand | null): command is PlannedCommand => command !== null;
@@ -164,17 +168,17 @@ const isCommand = (command: PlannedCommand | null): command is PlannedCommand =>
  * The gate's exit code says whether the next node may go down. `talosctl health` never passes while a node is cordoned
  * (docs/dev/talos.md, "Health"), so in that case only the etcd members are checked.
  */
-function gateCommand(input: PlanInput): readonly string[] {
+function buildHealthGateArgs(input: PlanInput): readonly string[] {
   const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));
   return isAnyCordoned ? ['etcd', 'status'] : ['health', '--wait-timeout', '10m'];
 }
 
 /** A gate is needed between two nodes because talosctl waits for the machine but not for etcd. */
-function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
+function planHealthGateStep(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
   const controlPlanes = input.nodes.filter(isControlPlane);
   const stays = controlPlanes.find(({ address, contact }) => address !== next.address && contact.state === 'answering');
   const gateNode = stays ?? controlPlanes[0];
-  const command = gateNode && commandOn(input, gateNode, gate);
+  const command = gateNode && planCommandOnNode(input, gateNode, gate);
   return {
     title: `Continue only when ${last.name} is back and healthy`,
     commands: command ? [command] : [],
@@ -182,38 +186,38 @@ function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: read
 }
 
 /** Kubernetes is upgraded on all nodes in a separate run, before the next Talos version. */
-function kubernetesSteps(input: PlanInput, { from, to }: KubernetesStep): readonly PlannedStep[] {
+function planKubernetesSteps(input: PlanInput, { from, to }: KubernetesUpgradeStep): readonly PlannedStep[] {
   const node = input.nodes.find((one) => isControlPlane(one) && one.contact.state === 'answering');
-  const command = node && commandOn(input, node, ['upgrade-k8s', '--to', to.replace(/^v/, '')]);
+  const command = node && planCommandOnNode(input, node, ['upgrade-k8s', '--to', to.replace(/^v/, '')]);
   return [
     {
       title: `Kubernetes ${from} → ${to}, before Talos`,
-      commands: command ? [{ ...command, program: ownProgram }] : [],
+      commands: command ? [{ ...command, program: talosTuiProgramName }] : [],
     },
   ];
 }
 
 /** Lists everything that a run of this step does, in order. The list is empty if no node is upgraded. */
-export function plannedSteps(
+export function planUpgradeSteps(
   input: PlanInput,
   path: UpgradePath,
-  step: TalosStep | null,
+  step: TalosUpgradeStep | null,
   nodes: readonly NodePlan[],
 ): readonly PlannedStep[] {
   const [first] = path.steps;
-  if (first?.kind === 'kubernetes') return kubernetesSteps(input, first);
-  const going = nodes.filter(({ part }) => part === 'upgrade');
-  if (!step || going.length === 0) return [];
+  if (first?.kind === 'kubernetes') return planKubernetesSteps(input, first);
+  const upgrading = nodes.filter(({ part }) => part === 'upgrade');
+  if (!step || upgrading.length === 0) return [];
   // The gate is the same for all nodes and slow to compute for hundreds of them, so it is built once.
-  const gate = gateCommand(input);
-  const before = [plannedSnapshot(input, step.from), ...going.map(planPullCommand)].filter(isCommand);
+  const gate = buildHealthGateArgs(input);
+  const before = [planSnapshotCommand(input, step.from), ...upgrading.map(planPullCommand)].filter(isCommand);
   return [
     { title: 'Before the first node', commands: before },
-    ...going.flatMap((node, index): readonly PlannedStep[] => {
-      const last = going[index - 1];
-      const title = `${index + 1} of ${going.length}: ${node.name}`;
+    ...upgrading.flatMap((node, index): readonly PlannedStep[] => {
+      const last = upgrading[index - 1];
+      const title = `${index + 1} of ${upgrading.length}: ${node.name}`;
       const own = { title, commands: [node.command].filter(isCommand) };
-      return last ? [gateBefore(input, node, last, gate), own] : [own];
+      return last ? [planHealthGateStep(input, node, last, gate), own] : [own];
     }),
   ];
 }

@@ -1,5 +1,5 @@
 import type { NodeLabel } from './answers.ts';
-import type { Loss } from './etcd.ts';
+import type { EtcdNodeOutage } from './etcd.ts';
 import type { Finding } from './survey.ts';
 
 /** `override` blocks each node that the problem puts at risk, until the user types its name. */
@@ -38,7 +38,7 @@ export const repairPolicy: DownPolicy = {
 
 /** A node that a plan takes down. */
 export interface DownNode extends NodeLabel {
-  readonly loss: Loss;
+  readonly loss: EtcdNodeOutage;
   /** All other control planes are shut down or wiped before it. */
   readonly isLast?: boolean;
   /** Its etcd member stays down, or is wiped. */

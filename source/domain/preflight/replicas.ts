@@ -1,22 +1,22 @@
-import { getLoadError, type Loaded, lastValue } from '../loaded.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
-import { listed } from '../words.ts';
+import { formatNameList } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /** This rates the data on a lost node. `with the others` means that its other good replicas are lost first. */
-type Fate = 'last' | 'with the others' | 'unknown' | 'safe';
+type ReplicaRisk = 'last' | 'with the others' | 'unknown' | 'safe';
 
 /** Groups the names of a node's data by risk. `node` and the `earlier` lost nodes are Kubernetes names. */
 export function groupDataByRisk(
   { copies }: StorageState,
   node: string,
   earlier: readonly string[],
-): ReadonlyMap<Fate, readonly string[]> {
+): ReadonlyMap<ReplicaRisk, readonly string[]> {
   const lost = Map.groupBy(
     copies.filter((copy) => earlier.includes(copy.node)),
     ({ subject }) => subject,
   );
-  const getRisk = ({ subject, elsewhere }: DataCopy): Fate => {
+  const getRisk = ({ subject, elsewhere }: DataCopy): ReplicaRisk => {
     if (elsewhere === null) return 'unknown';
     if (elsewhere === 0) return 'last';
     return elsewhere > (lost.get(subject)?.length ?? 0) ? 'safe' : 'with the others';
@@ -25,27 +25,27 @@ export function groupDataByRisk(
     copies.filter((copy) => copy.node === node),
     getRisk,
   );
-  return new Map([...own].map(([fate, same]) => [fate, [...new Set(same.map(({ subject }) => subject))]]));
+  return new Map([...own].map(([risk, same]) => [risk, [...new Set(same.map(({ subject }) => subject))]]));
 }
 
 /** Each text completes e.g. "intel loses Longhorn data". The worst come first and list every name in full. */
-const endings: readonly (readonly [Fate, (subjects: readonly string[]) => string])[] = [
+const riskDescriptions: readonly (readonly [ReplicaRisk, (subjects: readonly string[]) => string])[] = [
   ['last', (all) => `permanently, because no other node has a good replica: ${all.join(', ')}`],
   [
     'with the others',
     (all) => `whose other replicas are wiped first, so it may be lost permanently: ${all.join(', ')}`,
   ],
-  ['unknown', (all) => `that other nodes may not have: ${listed(all)}`],
-  ['safe', (all) => `that other nodes also have: ${listed(all)}`],
+  ['unknown', (all) => `that other nodes may not have: ${formatNameList(all)}`],
+  ['safe', (all) => `that other nodes also have: ${formatNameList(all)}`],
 ];
 
 /** Returns one sentence per storage system and risk for a wiped or removed machine, or none while loading. */
-export function lostReplicas(
+export function describeLostReplicas(
   kubernetes: Loaded<KubernetesReport>,
   node: string,
   earlier: readonly string[] = [],
 ): readonly string[] {
-  const { storage = [], uncheckedStorage = [], unread } = lastValue(kubernetes) ?? {};
+  const { storage = [], uncheckedStorage = [], unread } = getLastValue(kubernetes) ?? {};
   const unknown = (problem: string) => `unknown whether ${node} has the last replica of a volume: ${problem}`;
   const error = getLoadError(kubernetes);
   // A stale report could call a replica safe although it is now the last one.
@@ -57,9 +57,9 @@ export function lostReplicas(
   const known = storage.flatMap((reading) => {
     const { title } = reading;
     if (!('state' in reading)) return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
-    const fates = groupDataByRisk(reading.state, node, earlier);
-    return endings.flatMap(([fate, describe]) => {
-      const subjects = fates.get(fate);
+    const subjectsByRisk = groupDataByRisk(reading.state, node, earlier);
+    return riskDescriptions.flatMap(([risk, describe]) => {
+      const subjects = subjectsByRisk.get(risk);
       return subjects ? [`${node} loses ${title} data ${describe(subjects)}`] : [];
     });
   });

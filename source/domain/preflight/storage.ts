@@ -1,15 +1,15 @@
 import type { Failure } from '../failure.ts';
-import { hash } from '../hash.ts';
-import { getLoadError, lastValue } from '../loaded.ts';
-import type { Damage, Hazard, StorageReading, StorageState } from '../storage/types.ts';
-import { listed } from '../words.ts';
-import { finding } from './finding.ts';
+import { hashText } from '../hash.ts';
+import { getLastValue, getLoadError } from '../loaded.ts';
+import type { DataDamage, NodeHazard, StorageReading, StorageState } from '../storage/types.ts';
+import { formatNameList } from '../words.ts';
+import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { groupDataByRisk } from './replicas.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
 /** This is a node that goes down or is drained. */
-export interface Outage {
+export interface NodeOutage {
   readonly address: string;
   /** This is the node's Kubernetes name. */
   readonly kubernetes: string;
@@ -17,61 +17,63 @@ export interface Outage {
 }
 
 /** Returns the storage systems that were installed at the last successful read. */
-export const storageSystems = ({ survey }: PlanInput): readonly StorageReading[] =>
-  lastValue(survey.cluster.kubernetes)?.storage ?? [];
+export const getStorageSystems = ({ survey }: PlanInput): readonly StorageReading[] =>
+  getLastValue(survey.cluster.kubernetes)?.storage ?? [];
 
 /** The storage check is hidden only if there is known to be nothing to check. */
 export const isStorageCheckShown = (input: PlanInput, findings: readonly Finding[]): boolean =>
-  findings.length > 0 || storageSystems(input).length > 0;
+  findings.length > 0 || getStorageSystems(input).length > 0;
 
-export const storagePassed = (input: PlanInput): string =>
-  `healthy: ${listed(storageSystems(input).map(({ title }) => title))}`;
+export const storagePassedText = (input: PlanInput): string =>
+  `healthy: ${formatNameList(getStorageSystems(input).map(({ title }) => title))}`;
 
 /** Above this count, concerns of one kind are merged into one finding, as a node may have dozens of volumes. */
 const maxUngroupedConcerns = 3;
 
-type Concern = Pick<Damage, 'key' | 'subject' | 'message' | 'remedy'>;
+type StorageConcern = Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'>;
 
-const getConcernKind = ({ key }: Concern): string => key.split('/', 2).join('/');
+const getConcernKind = ({ key }: StorageConcern): string => key.split('/', 2).join('/');
 
 /** A group's key changes with its members, so that an override does not cover a new member. */
-function folded(concerns: readonly Concern[]): readonly Concern[] {
+function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly StorageConcern[] {
   return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
     if (!first || same.length <= maxUngroupedConcerns) return same;
     const members = same.map(({ key }) => key).toSorted();
-    const message = `${first.message}; also ${listed(others.map(({ subject }) => subject))}`;
-    return [{ ...first, key: `${kind}/${hash(members.join()).toString(16)}`, message }];
+    const message = `${first.message}; also ${formatNameList(others.map(({ subject }) => subject))}`;
+    return [{ ...first, key: `${kind}/${hashText(members.join()).toString(16)}`, message }];
   });
 }
 
-function findingsFrom<T extends Concern>(
+function concernsToFindings<T extends StorageConcern>(
   concerns: readonly T[],
   blocks: (concern: T) => boolean,
   blockedAt: string,
   warnedAt: { readonly address?: string },
 ): readonly Finding[] {
   return [
-    ...folded(concerns.filter(blocks)).map(({ key, message, remedy }) =>
-      finding('blocked', message, remedy, { address: blockedAt, key }),
+    ...groupSimilarConcerns(concerns.filter(blocks)).map(({ key, message, remedy }) =>
+      makeFinding('blocked', message, remedy, { address: blockedAt, key }),
     ),
-    ...folded(concerns.filter((one) => !blocks(one))).map(({ message, remedy }) =>
-      finding('warning', message, remedy, warnedAt),
+    ...groupSimilarConcerns(concerns.filter((one) => !blocks(one))).map(({ message, remedy }) =>
+      makeFinding('warning', message, remedy, warnedAt),
     ),
   ];
 }
 
 /** The first node's name overrides the finding, but the finding is not about that node. */
-const ofCluster = (item: Finding): Finding => ({ ...item, concerns: [] });
+const markClusterWide = (item: Finding): Finding => ({ ...item, concerns: [] });
 
-function ofState(state: StorageState, outages: readonly Outage[], first: Outage, mayBlock: boolean) {
-  const isBlocking = ({ status }: Hazard): boolean => mayBlock && status === 'blocked';
+function checkStorageState(state: StorageState, outages: readonly NodeOutage[], first: NodeOutage, mayBlock: boolean) {
+  const isBlocking = ({ status }: NodeHazard): boolean => mayBlock && status === 'blocked';
   const byNode = Map.groupBy(state.hazards, ({ node }) => node);
   return [
-    ...findingsFrom(state.damages, ({ gravity }) => mayBlock && gravity !== 'notice', first.address, {}).map(ofCluster),
+    ...concernsToFindings(state.damages, ({ gravity }) => mayBlock && gravity !== 'notice', first.address, {}).map(
+      markClusterWide,
+    ),
     ...outages.flatMap(({ address, kubernetes, isDrained }) => {
       const own = (byNode.get(kubernetes) ?? []).filter(({ when }) => isDrained || when === 'down');
-      return findingsFrom(own, isBlocking, address, { address });
+      return concernsToFindings(own, isBlocking, address, { address });
     }),
   ];
 }
@@ -82,23 +84,25 @@ function ofState(state: StorageState, outages: readonly Outage[], first: Outage,
  */
 export function checkStorageSystems(
   { storage = [] }: KubernetesReport,
-  outages: readonly Outage[],
+  outages: readonly NodeOutage[],
   mayBlock: boolean,
 ): readonly Finding[] {
   const [first] = outages;
   if (!first) return [];
   return storage.flatMap((reading) => {
-    if ('state' in reading) return ofState(reading.state, outages, first, mayBlock);
+    if ('state' in reading) return checkStorageState(reading.state, outages, first, mayBlock);
     const reason = `the state of ${reading.title} is unknown: ${reading.problem}`;
     const about = { address: first.address, key: `${reading.id}/unknown` };
     return [
-      ofCluster(finding(mayBlock ? 'blocked' : 'warning', reason, 'fix that, or check its health by hand', about)),
+      markClusterWide(
+        makeFinding(mayBlock ? 'blocked' : 'warning', reason, 'fix that, or check its health by hand', about),
+      ),
     ];
   });
 }
 
 /** Finds data that survives each outage alone, but not all of them at once. */
-function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly Outage[]): readonly Finding[] {
+function checkCombinedOutages({ storage = [] }: KubernetesReport, outages: readonly NodeOutage[]): readonly Finding[] {
   const names = outages.map(({ kubernetes }) => kubernetes);
   return storage.flatMap((reading) =>
     outages.flatMap(({ address, kubernetes }, index) => {
@@ -110,13 +114,13 @@ function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly 
         message: `${reading.title}: all good replicas of ${subject} are on nodes that stay down`,
         remedy: 'leave one of these nodes running, or move a replica to another node first',
       }));
-      return findingsFrom(concerns, () => true, address, {});
+      return concernsToFindings(concerns, () => true, address, {});
     }),
   );
 }
 
 /** Warns about storage that talos-tui has no rules for. `hasGate` means a gate command can run between nodes. */
-export function uncheckedFindings(
+export function warnUncheckedStorage(
   { nodes, uncheckedStorage = [], unread }: KubernetesReport,
   hasGate: boolean,
 ): readonly Finding[] {
@@ -129,33 +133,37 @@ export function uncheckedFindings(
   );
   const unknown =
     unread?.drivers === undefined ? [] : [`unknown which storage drivers the cluster has: ${unread.drivers}`];
-  return [...reasons, ...unknown].map((reason) => finding('warning', reason, remedy));
+  return [...reasons, ...unknown].map((reason) => makeFinding('warning', reason, remedy));
 }
 
-function unreachableFinding(input: PlanInput, { message, hint }: Failure): Finding {
-  const titles = listed(storageSystems(input).map(({ title }) => title));
-  if (titles !== '') return finding('warning', `could not check ${titles}: ${message}`, hint);
+function warnUnreachableStorage(input: PlanInput, { message, hint }: Failure): Finding {
+  const titles = formatNameList(getStorageSystems(input).map(({ title }) => title));
+  if (titles !== '') return makeFinding('warning', `could not check ${titles}: ${message}`, hint);
   const remedy = 'if the cluster has replicated storage, check its health yourself before each node';
-  return finding('warning', `the state of the storage is unknown: ${message}`, remedy);
+  return makeFinding('warning', `the state of the storage is unknown: ${message}`, remedy);
 }
 
 /**
  * An unreachable Kubernetes API only causes a warning, because a reboot may be what repairs it.
  * @param staysDown - true if each node is still down when the next one goes down
  */
-export function outageFindings(input: PlanInput, outages: readonly Outage[], staysDown: boolean): readonly Finding[] {
+export function checkStorageForPlan(
+  input: PlanInput,
+  outages: readonly NodeOutage[],
+  staysDown: boolean,
+): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
-  const report = lastValue(kubernetes);
+  const report = getLastValue(kubernetes);
   const error = getLoadError(kubernetes) ?? (report ? null : input.trouble);
   if (outages.length === 0) return [];
-  if (error) return [unreachableFinding(input, error)];
+  if (error) return [warnUnreachableStorage(input, error)];
   if (!report) return [];
   const down = new Set(outages.map((one) => one.kubernetes));
   const isAllDown = report.nodes.every(({ name }) => down.has(name)) && (staysDown || down.size === 1);
-  const together = staysDown && !isAllDown ? togetherFindings(report, outages) : [];
+  const together = staysDown && !isAllDown ? checkCombinedOutages(report, outages) : [];
   return [
     ...checkStorageSystems(report, outages, !isAllDown),
     ...together,
-    ...(isAllDown ? [] : uncheckedFindings(report, !staysDown)),
+    ...(isAllDown ? [] : warnUncheckedStorage(report, !staysDown)),
   ];
 }

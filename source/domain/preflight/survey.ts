@@ -1,9 +1,9 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
-import type { Pending } from '../drift/node-drift.ts';
+import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
-import type { VersionBoot } from '../installations.ts';
-import { type Loaded, loading } from '../loaded.ts';
+import type { BootRecord } from '../installations.ts';
+import { type Loaded, loadingState } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 
@@ -15,7 +15,7 @@ export interface BootSecurity {
 }
 
 /** This is what an upgrade needs from `get machineconfig v1alpha1`. The rest holds secrets and is never saved. */
-export interface MachineConfiguration {
+export interface MachineConfigSummary {
   /** This is `.machine.install.image` or the image of an UnattendedInstallConfig (Talos 1.14), if either is set. */
   readonly installImage: string | null;
   /** If true, the image is in an UnattendedInstallConfig, which takes precedence over `.machine.install`. */
@@ -47,7 +47,7 @@ export interface MachineConfiguration {
   /** These are the kinds of the other documents on disk, including those staged for the next boot. */
   readonly documents?: readonly string[];
   /** This is set if the next boot uses a different configuration. Talos before 1.10 does not report that. */
-  readonly pending?: Pending;
+  readonly pending?: PendingConfigKind;
 }
 
 /** Talos boots from this partition, which is identified by its label. */
@@ -56,17 +56,17 @@ export interface BootVolume {
   readonly bytes: number;
 }
 
-export interface Room {
+export interface FileSystemSpace {
   readonly availableBytes: number;
   readonly totalBytes: number;
 }
 
 /** Since Talos 1.14 these can be separate volumes. Before that, and by default, they are directories on EPHEMERAL. */
-export type OwnVolume = 'ETCD' | 'CRI' | 'KUBELET' | 'LOG';
+export type DedicatedVolumeName = 'ETCD' | 'CRI' | 'KUBELET' | 'LOG';
 
 /** This is the space on EPHEMERAL and on the volumes split off from it. */
-export interface EphemeralRoom extends Room {
-  readonly volumes?: readonly (Room & { readonly name: OwnVolume })[];
+export interface EphemeralSpace extends FileSystemSpace {
+  readonly volumes?: readonly (FileSystemSpace & { readonly name: DedicatedVolumeName })[];
 }
 
 /** These values come from `get imagefactoryschematics` (Talos 1.14 and newer). */
@@ -81,7 +81,7 @@ export interface FactorySchematic {
 /** A plan needs this data from each node in addition to the live view. */
 export interface NodeSurvey {
   readonly security: Loaded<BootSecurity>;
-  readonly configuration: Loaded<MachineConfiguration>;
+  readonly configuration: Loaded<MachineConfigSummary>;
   /** This is the kernel command line, split into arguments. */
   readonly kernelArguments: Loaded<readonly string[]>;
   /** These images come from `image list --namespace system`. */
@@ -89,14 +89,14 @@ export interface NodeSurvey {
   /** These volumes are on the system disk. The list is empty before Talos 1.8, which does not report them. */
   readonly bootVolumes: Loaded<readonly BootVolume[]>;
   /** This is the space on EPHEMERAL (/var), or null if it is not mounted. */
-  readonly ephemeral: Loaded<EphemeralRoom | null>;
+  readonly ephemeral: Loaded<EphemeralSpace | null>;
   /** The value is null if the image was not built by a factory or Talos is older than 1.14. */
   readonly factory: Loaded<FactorySchematic | null>;
   /** This is the default boot entry's version. It is null with GRUB, before Talos 1.11, or without read access. */
   readonly defaultVersion: Loaded<string | null>;
 }
 
-export type SurveyFact = keyof NodeSurvey;
+export type NodeSurveyKey = keyof NodeSurvey;
 
 /** This is either the default talosctl or one that is configured for a Talos minor. */
 export interface TalosctlProgram {
@@ -120,7 +120,7 @@ export interface BlockedEviction {
 }
 
 /** This says where the pods of a drained node can move. */
-export interface PodPlaces {
+export interface PodDestinations {
   /** This many other nodes can take at least one of the pods. */
   readonly nodes: number;
   /** This many pods fit on no other node. */
@@ -140,7 +140,7 @@ export interface VirtualMachine {
 }
 
 /** This Kubernetes object tells an in-cluster controller to upgrade the cluster. */
-export interface Upgrader {
+export interface UpgradeControllerObject {
   readonly program: 'tuppr' | 'system-upgrade-controller';
   readonly kind: string;
   readonly name: string;
@@ -180,7 +180,7 @@ export interface KubernetesReport {
   /** These pods may take longer to stop than the default 30 seconds. */
   readonly slow?: readonly (Pick<BlockedEviction, 'node' | 'pod'> & { readonly seconds: number })[];
   /** The keys are Kubernetes node names. This is omitted if no taint or selector restricts the pods. */
-  readonly places?: Readonly<Record<string, PodPlaces>>;
+  readonly places?: Readonly<Record<string, PodDestinations>>;
   /** These are the installed storage systems and database operators. An unreadable one has a `problem`. */
   readonly storage?: readonly StorageReading[];
   /** This is omitted if there is no such storage or if `unread.drivers` is set. */
@@ -190,12 +190,12 @@ export interface KubernetesReport {
   /** This is omitted if there are none or they could not be read (see `unread`). */
   readonly virtualMachines?: readonly VirtualMachine[];
   /** This is omitted if there are none or they could not be read (see `unread`). */
-  readonly upgraders?: readonly Upgrader[];
+  readonly upgraders?: readonly UpgradeControllerObject[];
   /** This holds the error message of each part that could not be read. */
   readonly unread?: Readonly<Partial<Record<'drivers' | 'virtualMachines' | 'upgraders', string>>>;
 }
 
-export interface ApiServer {
+export interface ApiServerStatus {
   readonly name: string;
   readonly address: string | null;
   /** If the port is unreachable from here, a pod that is ready and not restarting counts as `serving`. */
@@ -211,20 +211,20 @@ export interface ClusterSurvey {
   readonly programs: readonly TalosctlProgram[];
   readonly health: Loaded<HealthReport>;
   readonly kubernetes: Loaded<KubernetesReport>;
-  readonly apiServers: Loaded<readonly ApiServer[]>;
+  readonly apiServers: Loaded<readonly ApiServerStatus[]>;
 }
 
 /** Each node pulls its image before the first node goes down. */
-export type Pull =
+export type ImagePullState =
   | { readonly state: 'pulling' }
   | { readonly state: 'pulled' }
   | { readonly state: 'failed'; readonly message: string };
 
 /** This is what talos-tui has recorded about the cluster. */
-export interface RecordedPast {
+export interface RecordedHistory {
   readonly changes: readonly PastChange[];
   /** The boots come from the timeline and are keyed by address. */
-  readonly boots: Readonly<Record<string, readonly VersionBoot[]>>;
+  readonly boots: Readonly<Record<string, readonly BootRecord[]>>;
 }
 
 export interface Finding {
@@ -247,14 +247,14 @@ export interface Finding {
 }
 
 /** This holds all data read for a plan. Times are in ms since the epoch. */
-export interface Survey {
+export interface PlanSurvey {
   /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeSurvey>>;
   readonly cluster: ClusterSurvey;
   /** An interrupted talos-tui run left the nodes with these addresses cordoned. */
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
-  readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: Pull }>>;
+  readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>>;
   /** These are the new configurations by address. Only plans that apply a configuration have them. */
   readonly changes?: Readonly<Record<string, ConfigChangeStatus>>;
   /** If a Kubernetes upgrade is planned, these are its findings about the whole cluster and the user's folder. */
@@ -262,38 +262,38 @@ export interface Survey {
   /** The Kubernetes upgrade repairs the failed API servers of the control planes with these addresses. */
   readonly repairs?: readonly string[];
   /** This is missing until the first node has been read. */
-  readonly past?: RecordedPast;
+  readonly past?: RecordedHistory;
 }
 
-export type UpgradeSurvey = Required<Pick<Survey, 'upgradeFindings' | 'repairs'>>;
+export type KubernetesUpgradeSurvey = Required<Pick<PlanSurvey, 'upgradeFindings' | 'repairs'>>;
 
-export const unreadNode: NodeSurvey = {
-  security: loading,
-  configuration: loading,
-  kernelArguments: loading,
-  systemImages: loading,
-  bootVolumes: loading,
-  ephemeral: loading,
-  factory: loading,
-  defaultVersion: loading,
+export const emptyNodeSurvey: NodeSurvey = {
+  security: loadingState,
+  configuration: loadingState,
+  kernelArguments: loadingState,
+  systemImages: loadingState,
+  bootVolumes: loadingState,
+  ephemeral: loadingState,
+  factory: loadingState,
+  defaultVersion: loadingState,
 };
 
 /** `programs` lists the available talosctl programs, starting with the default one. */
-export function initialSurvey(programs: readonly Omit<TalosctlProgram, 'version'>[]): Survey {
+export function createEmptySurvey(programs: readonly Omit<TalosctlProgram, 'version'>[]): PlanSurvey {
   return {
     nodes: {},
     cluster: {
-      clusterId: loading,
-      programs: programs.map((program) => ({ ...program, version: loading })),
-      health: loading,
-      kubernetes: loading,
-      apiServers: loading,
+      clusterId: loadingState,
+      programs: programs.map((program) => ({ ...program, version: loadingState })),
+      health: loadingState,
+      kubernetes: loadingState,
+      apiServers: loadingState,
     },
     ownCordons: [],
     pulls: {},
   };
 }
 
-export function getNodeSurvey({ nodes }: Survey, address: string): NodeSurvey {
-  return nodes[address] ?? unreadNode;
+export function getNodeSurvey({ nodes }: PlanSurvey, address: string): NodeSurvey {
+  return nodes[address] ?? emptyNodeSurvey;
 }

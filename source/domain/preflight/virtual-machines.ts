@@ -1,11 +1,11 @@
 import { kubectlLine } from '../command-line.ts';
-import { listed } from '../words.ts';
-import { type Pod, podPlaces } from './disruptions.ts';
-import { finding } from './finding.ts';
+import { formatNameList } from '../words.ts';
+import { getPodDestinations, type Pod } from './disruptions.ts';
+import { makeFinding } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
 /** This mirrors the KubeVirt resource of the same name. */
-export interface MachineInstance {
+export interface VirtualMachineInstance {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
@@ -17,7 +17,10 @@ export interface MachineInstance {
 }
 
 /** Follows KubeVirt's pod-eviction-admitter.go. With `External`, another controller removes the machine. */
-function evictionResult({ strategy, canMigrate }: MachineInstance, hasTarget: boolean): VirtualMachine['onEviction'] {
+function predictEviction(
+  { strategy, canMigrate }: VirtualMachineInstance,
+  hasTarget: boolean,
+): VirtualMachine['onEviction'] {
   if (strategy === 'External') return 'moves';
   if (strategy !== 'LiveMigrate' && strategy !== 'LiveMigrateIfPossible') return 'stops';
   if (canMigrate) return hasTarget ? 'moves' : 'no target';
@@ -30,7 +33,7 @@ function evictionResult({ strategy, canMigrate }: MachineInstance, hasTarget: bo
  */
 export function withVirtualMachines(
   report: KubernetesReport,
-  instances: readonly MachineInstance[],
+  instances: readonly VirtualMachineInstance[],
   pods: readonly Pod[],
 ): KubernetesReport {
   const launchers = Map.groupBy(pods, ({ labels }) => labels['kubevirt.io/created-by']);
@@ -43,7 +46,7 @@ export function withVirtualMachines(
         name,
         node,
         pods: (launchers.get(uid) ?? []).map((pod) => `${pod.namespace}/${pod.name}`),
-        onEviction: evictionResult(instance, podPlaces(report, node).nodes > 0),
+        onEviction: predictEviction(instance, getPodDestinations(report, node).nodes > 0),
       };
     });
   if (virtualMachines.length === 0) return report;
@@ -65,13 +68,13 @@ interface DrainTarget {
 
 const getNamespacedName = ({ namespace, name }: VirtualMachine): string => `${namespace}/${name}`;
 
-function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
+function buildMigrationFinding(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
   const { namespace, name, node, onEviction } = machine;
   const [problem, fix] =
     onEviction === 'no target'
       ? ['has no node to migrate to', 'uncordon another node']
       : ['cannot migrate', 'set its evictionStrategy to LiveMigrateIfPossible and restart it'];
-  return finding(
+  return makeFinding(
     mayBlock ? 'blocked' : 'warning',
     `KubeVirt will block the drain of ${node}: the virtual machine ${getNamespacedName(machine)} ${problem}`,
     `stop the machine first, or ${fix}; for details, run: ${kubectlLine('describe', 'vmi', name, '-n', namespace)}`,
@@ -83,24 +86,26 @@ function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): F
  * Reports the virtual machines on a node that will not migrate.
  * @param mayBlock - false if a failed drain would leave nothing half done
  */
-export function virtualMachineFindings(
+export function checkVirtualMachines(
   { virtualMachines = [] }: KubernetesReport,
   { address, kubernetes }: DrainTarget,
   mayBlock: boolean,
 ): readonly Finding[] {
   const own = virtualMachines.filter(({ node, onEviction }) => node === kubernetes && onEviction !== 'moves');
   const stopped = own.filter(({ onEviction }) => onEviction === 'stops').map(getNamespacedName);
-  const reason = `the drain of ${kubernetes} shuts down virtual machines that do not migrate: ${listed(stopped)}`;
+  const reason = `the drain of ${kubernetes} shuts down virtual machines that do not migrate: ${formatNameList(stopped)}`;
   return [
-    ...own.filter(({ onEviction }) => onEviction !== 'stops').map((one) => refusal(one, address, mayBlock)),
-    ...(stopped.length > 0 ? [finding('warning', reason, null, { address })] : []),
+    ...own
+      .filter(({ onEviction }) => onEviction !== 'stops')
+      .map((one) => buildMigrationFinding(one, address, mayBlock)),
+    ...(stopped.length > 0 ? [makeFinding('warning', reason, null, { address })] : []),
   ];
 }
 
 /** Warns if KubeVirt is installed but its machines could not be read. */
-export function unreadMachineFindings({ unread }: KubernetesReport): readonly Finding[] {
+export function warnUnreadVirtualMachines({ unread }: KubernetesReport): readonly Finding[] {
   const problem = unread?.virtualMachines;
   if (problem === undefined) return [];
   const remedy = `check them: ${kubectlLine('get', 'vmi', '-A', '-o', 'wide')}`;
-  return [finding('warning', `unknown whether the virtual machines can migrate: ${problem}`, remedy)];
+  return [makeFinding('warning', `unknown whether the virtual machines can migrate: ${problem}`, remedy)];
 }

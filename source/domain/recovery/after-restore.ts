@@ -1,61 +1,66 @@
 import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
-import { freshStatus } from '../etcd.ts';
+import { getFreshEtcdStatus } from '../etcd.ts';
 import { groupControlPlanes } from '../etcd-members.ts';
 import { hasServiceFailed } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import { type NodeRecord, roleOfNode } from '../node.ts';
+import { getLastValue } from '../loaded.ts';
+import { getNodeRole, type NodeRecord } from '../node.ts';
 import {
+  getMsSinceProgress,
   type JoinProblem,
-  type RestoreMemory,
   type RestoreObservation,
+  type RestoreProgress,
   type RestoreStep,
-  restoreLimits,
-  unchangedMs,
+  restoreTimeoutsMs,
 } from './restore-state.ts';
 
 function getEtcdLeaderId(node: NodeRecord | undefined): string | null {
-  return (node && freshStatus(node)?.leaderId) ?? null;
+  return (node && getFreshEtcdStatus(node)?.leaderId) ?? null;
 }
 
-const isVoter = (node: NodeRecord): boolean => freshStatus(node)?.learner === false;
+const isVoter = (node: NodeRecord): boolean => getFreshEtcdStatus(node)?.learner === false;
 
 /** Lists responding control planes that do not vote in the restored etcd. Returns null if it has no leader. */
-export function missingMembers(nodes: readonly NodeRecord[], restored: string): readonly NodeRecord[] | null {
+export function listUnjoinedControlPlanes(
+  nodes: readonly NodeRecord[],
+  restored: string,
+): readonly NodeRecord[] | null {
   const leader = getEtcdLeaderId(nodes.find(({ address }) => address === restored));
   if (leader === null) return null;
   return groupControlPlanes(nodes).responding.filter((node) => !isVoter(node) || getEtcdLeaderId(node) !== leader);
 }
 
 /** A kubelet started before the restore knows newer revisions than now exist, so it misses changes. */
-const staleKubelets = (nodes: readonly NodeRecord[], restoredAt: number): readonly NodeRecord[] =>
+const listStaleKubeletNodes = (nodes: readonly NodeRecord[], restoredAt: number): readonly NodeRecord[] =>
   nodes.filter((node) => {
-    const kubelet = lastValue(node.facts.services)?.find(({ id }) => id === 'kubelet');
+    const kubelet = getLastValue(node.facts.services)?.find(({ id }) => id === 'kubelet');
     const isOld =
       kubelet !== undefined &&
       (hasServiceFailed(kubelet) || (kubelet.changedAt ?? Number.POSITIVE_INFINITY) < restoredAt);
-    return node.contact.state === 'answering' && roleOfNode(node) === 'worker' && isOld;
+    return node.contact.state === 'answering' && getNodeRole(node) === 'worker' && isOld;
   });
 
 function findJoinProblem(node: NodeRecord, waitedMs: number): JoinProblem | null {
   const service = getEtcdService(node);
   if (service && hasGivenUpJoining(service)) return 'gave up';
   // A voter follows another leader, or none, only for a moment during an election.
-  if (isVoter(node)) return waitedMs < restoreLimits.broken ? null : 'old data';
-  return waitedMs < restoreLimits.join ? null : 'late';
+  if (isVoter(node)) return waitedMs < restoreTimeoutsMs.broken ? null : 'old data';
+  return waitedMs < restoreTimeoutsMs.join ? null : 'late';
 }
 
 /** After the restore, the other control planes join, and then the kubelets are restarted. */
-export function afterRestore(
+export function nextStepAfterRestore(
   observation: RestoreObservation,
-  memory: RestoreMemory,
+  memory: RestoreProgress,
   order: { readonly address: string; readonly at: number },
 ): RestoreStep {
   const { nodes } = observation;
-  const waitedMs = unchangedMs(observation, memory);
-  const missing = missingMembers(nodes, order.address);
+  const waitedMs = getMsSinceProgress(observation, memory);
+  const missing = listUnjoinedControlPlanes(nodes, order.address);
   if (missing === null) {
     const planes = nodes.filter(({ address }) => address === order.address);
-    return waitedMs < restoreLimits.broken ? { kind: 'wait', what: 'leader', planes } : { kind: 'leaderless', planes };
+    return waitedMs < restoreTimeoutsMs.broken
+      ? { kind: 'wait', what: 'leader', planes }
+      : { kind: 'leaderless', planes };
   }
   const wasAdvised = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
     memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));
@@ -65,21 +70,21 @@ export function afterRestore(
   }
   if (missing.length > 0) return { kind: 'wait', what: 'join', planes: missing };
   const { silent } = groupControlPlanes(nodes);
-  const restarting = silent.filter((node) => wasAdvised(node) && waitedMs < restoreLimits.restart);
+  const restarting = silent.filter((node) => wasAdvised(node) && waitedMs < restoreTimeoutsMs.restart);
   if (restarting.length > 0) return { kind: 'wait', what: 'restart', planes: restarting };
-  const stale = staleKubelets(nodes, order.at);
+  const stale = listStaleKubeletNodes(nodes, order.at);
   const [plane] = stale;
   if (plane) return { kind: 'restart kubelet', plane, left: stale.length };
   return { kind: 'finished', planes: silent.filter(({ address }) => memory.lost.includes(address)) };
 }
 
 /** Handles an etcd that has quorum without a restore. A wipe is reported if it is recent or the node has not rejoined. */
-export function withoutRestore({ nodes, orders, now }: RestoreObservation): RestoreStep {
+export function nextStepWithoutRestore({ nodes, orders, now }: RestoreObservation): RestoreStep {
   const { responding, silent } = groupControlPlanes(nodes);
   const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;
   const planes = [...responding, ...silent].filter((node) => {
     const at = orders.wipes.get(node.address) ?? 0;
-    return at > restoredAt && (now - at < restoreLimits.resume || !isVoter(node));
+    return at > restoredAt && (now - at < restoreTimeoutsMs.resume || !isVoter(node));
   });
   if (planes.length === 0) return { kind: 'has quorum' };
   return { kind: 'quorum returned', planes, missing: planes.filter((node) => !isVoter(node)) };

@@ -2,14 +2,14 @@ import type { MessageLine } from '../lines.ts';
 import type { GuardedCommand } from '../roles.ts';
 
 /** The phases are in their normal order. A resumed task skips some, and a restore may go back. */
-export const recoveryPhases = {
+export const recoveryPhasesByTask = {
   backup: ['check', 'snapshot'],
   restore: ['check', 'save', 'wipe', 'restore', 'join'],
   replace: ['check', 'snapshot', 'remove member', 'delete node'],
 } as const;
 
-export type RecoveryTask = keyof typeof recoveryPhases;
-export type RecoveryPhase = (typeof recoveryPhases)[RecoveryTask][number];
+export type RecoveryTask = keyof typeof recoveryPhasesByTask;
+export type RecoveryPhase = (typeof recoveryPhasesByTask)[RecoveryTask][number];
 
 /**
  * `loss` lists what the next change destroys. `done` and `failed` end a step. `blocked` means that a check failed, and
@@ -18,7 +18,7 @@ export type RecoveryPhase = (typeof recoveryPhases)[RecoveryTask][number];
 export type RecoveryNoteKind = 'info' | 'loss' | 'warning' | 'done' | 'failed' | 'blocked' | 'refused';
 
 /** Advice names keys if it is shown on the screen, and commands if it is printed in a shell. */
-export type RecoveryPlace = 'screen' | 'shell';
+export type RecoveryUiMode = 'screen' | 'shell';
 
 /** This is a change to the cluster that has passed its checks. */
 export interface RecoveryChange {
@@ -46,8 +46,8 @@ export interface RecoveryResult {
  * A backup, restore or replacement talks to the user through this interface, in plain lines or on a page. It makes no
  * decisions. Once the user has left, its promises never settle, so no further step starts.
  */
-export interface RecoveryGuide {
-  readonly place: RecoveryPlace;
+export interface RecoveryUi {
+  readonly place: RecoveryUiMode;
   phase(phase: RecoveryPhase): void;
   /** Sets the status text without announcing it. */
   doing(text: string): void;
@@ -65,7 +65,7 @@ export interface RecoveryGuide {
 }
 
 /** What the talosconfig and the context must allow. */
-export const guardOfTask = {
+export const guardedCommandByTask = {
   backup: 'etcd snapshot',
   restore: 'bootstrap',
   replace: 'etcd remove member',

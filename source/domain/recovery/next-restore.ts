@@ -1,37 +1,45 @@
-import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isWellWithoutStatus } from '../etcd-members.ts';
-import { isContainer, type NodeRecord } from '../node.ts';
-import { afterRestore, missingMembers, withoutRestore } from './after-restore.ts';
-import { type EtcdOnPlane, etcdOn, getControlPlaneDetails, isApartOn, isRestarting, waitsForClock } from './planes.ts';
+import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isHealthyWithoutStatus } from '../etcd-members.ts';
+import { isContainerNode, type NodeRecord } from '../node.ts';
+import { listUnjoinedControlPlanes, nextStepAfterRestore, nextStepWithoutRestore } from './after-restore.ts';
 import {
+  type ControlPlaneEtcdState,
+  getControlPlaneDetails,
+  getNodeEtcdState,
+  hasDedicatedEtcdVolume,
+  isRestartingAfterWipe,
+  isWaitingForTimeSync,
+} from './planes.ts';
+import {
+  getMsSinceProgress,
   type RestoreBlocker,
-  type RestoreMemory,
   type RestoreObservation,
+  type RestoreProgress,
   type RestoreRisk,
   type RestoreStep,
-  type RestoreWait,
-  restoreLimits,
-  unchangedMs,
+  type RestoreWaitReason,
+  restoreTimeoutsMs,
 } from './restore-state.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
 /** This groups the control planes in the ways that the rules below need. */
-interface Scene {
+interface RestoreContext {
   readonly observation: RestoreObservation;
-  readonly memory: RestoreMemory;
+  readonly memory: RestoreProgress;
   readonly responding: readonly NodeRecord[];
   /** These control planes do not respond but have not been given up. */
   readonly away: readonly NodeRecord[];
   /** Returns the responding control planes whose etcd is in one of these states. */
-  readonly where: (...states: readonly EtcdOnPlane[]) => readonly NodeRecord[];
+  readonly where: (...states: readonly ControlPlaneEtcdState[]) => readonly NodeRecord[];
   /** These control planes still have etcd data and must be wiped. */
   readonly withData: readonly NodeRecord[];
   /** This is true if etcd is corrupt but still has a leader. */
   readonly hasLeader: boolean;
 }
 
-function buildRestoreContext(observation: RestoreObservation, memory: RestoreMemory): Scene {
+function buildRestoreContext(observation: RestoreObservation, memory: RestoreProgress): RestoreContext {
   const { responding, silent } = groupControlPlanes(observation.nodes);
-  const where: Scene['where'] = (...states) => responding.filter((node) => states.includes(etcdOn(observation, node)));
+  const where: RestoreContext['where'] = (...states) =>
+    responding.filter((node) => states.includes(getNodeEtcdState(observation, node)));
   return {
     observation,
     memory,
@@ -44,33 +52,36 @@ function buildRestoreContext(observation: RestoreObservation, memory: RestoreMem
 }
 
 /** Returns the first step that applies to at least one control plane. */
-const first = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
+const firstApplicableStep = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
   steps.find(({ planes }) => planes.length > 0) ?? null;
 
-const wait = (what: RestoreWait, planes: readonly NodeRecord[]) => ({ kind: 'wait', what, planes }) as const;
-const blocked = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
+const waitStep = (what: RestoreWaitReason, planes: readonly NodeRecord[]) => ({ kind: 'wait', what, planes }) as const;
+const blockedStep = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
   ({ kind: 'blocked', obstacle, planes }) as const;
 
 /** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
-function isCorrupt({ nodes }: RestoreObservation, { accepted }: RestoreMemory): boolean {
+function isEtcdCorrupt({ nodes }: RestoreObservation, { accepted }: RestoreProgress): boolean {
   const corruption = getCorruptionScope(nodes);
   return corruption === 'all' || corruption === 'unnamed' || (corruption === 'some' && accepted.includes('corrupt'));
 }
 
 /** Nothing is decided while a machine restarts, except that a corrupt etcd must first lose its leader. */
-function whileRestarting({ observation, away, where, hasLeader, withData }: Scene): RestoreStep | null {
+function waitForRestarts({ observation, away, where, hasLeader, withData }: RestoreContext): RestoreStep | null {
   const leaving = where('leaving');
   const hanging = leaving.filter(
-    (node) => observation.orders.wipes.has(node.address) && !isRestarting(observation, node),
+    (node) => observation.orders.wipes.has(node.address) && !isRestartingAfterWipe(observation, node),
   );
-  const restarting = [...leaving, ...away.filter((node) => isRestarting(observation, node))];
-  return first(blocked('hangs', hanging), wait('restart', hasLeader && withData.length > 0 ? [] : restarting));
+  const restarting = [...leaving, ...away.filter((node) => isRestartingAfterWipe(observation, node))];
+  return firstApplicableStep(
+    blockedStep('hangs', hanging),
+    waitStep('restart', hasLeader && withData.length > 0 ? [] : restarting),
+  );
 }
 
 /** A silent control plane may save etcd if it returns. Once given up, it must never return with its old data. */
-function aboutSilent({ observation, away, responding }: Scene): RestoreStep | null {
+function handleSilentNodes({ observation, away, responding }: RestoreContext): RestoreStep | null {
   if (responding.length === 0) return { kind: 'unreachable' };
-  const plane = away.find((node) => !isRestarting(observation, node));
+  const plane = away.find((node) => !isRestartingAfterWipe(observation, node));
   return plane ? { kind: 'give up', plane } : null;
 }
 
@@ -82,134 +93,151 @@ function checkPreconditions({
   where,
   withData,
   hasLeader,
-}: Scene): RestoreStep | null {
-  const staying = responding.filter((node) => etcdOn(observation, node) !== 'leaving');
+}: RestoreContext): RestoreStep | null {
+  const staying = responding.filter((node) => getNodeEtcdState(observation, node) !== 'leaving');
   const isUnread = (node: NodeRecord): boolean =>
     getControlPlaneDetails(observation, node).isInit === null ||
-    etcdOn(observation, node) === 'unread' ||
-    (withData.includes(node) && isApartOn(observation, node) === null);
+    getNodeEtcdState(observation, node) === 'unread' ||
+    (withData.includes(node) && hasDedicatedEtcdVolume(observation, node) === null);
   // Waiting for a wiped machine would let it rejoin the corrupt etcd.
   const open = (nodes: readonly NodeRecord[]) =>
     nodes.filter(
-      (node) => !(hasLeader && withData.length > 0 && isRestarting(observation, node) && !withData.includes(node)),
+      (node) =>
+        !(hasLeader && withData.length > 0 && isRestartingAfterWipe(observation, node) && !withData.includes(node)),
     );
   const unread = open(staying.filter(isUnread));
-  return first(
-    blocked(
+  return firstApplicableStep(
+    blockedStep(
       'init',
       staying.filter((node) => getControlPlaneDetails(observation, node).isInit),
     ),
-    blocked('container', withData.filter(isContainer)),
-    blocked('pull failed', where('pull failed')),
-    wait('clock', open(staying.filter(waitsForClock))),
-    wait('start', open(where('starting'))),
-    wait('image', open(where('pulling'))),
-    unchangedMs(observation, memory) < restoreLimits.broken ? wait('status', unread) : blocked('unread', unread),
+    blockedStep('container', withData.filter(isContainerNode)),
+    blockedStep('pull failed', where('pull failed')),
+    waitStep('clock', open(staying.filter(isWaitingForTimeSync))),
+    waitStep('start', open(where('starting'))),
+    waitStep('image', open(where('pulling'))),
+    getMsSinceProgress(observation, memory) < restoreTimeoutsMs.broken
+      ? waitStep('status', unread)
+      : blockedStep('unread', unread),
   );
 }
 
 /** Returns the node, if it is among `nodes`, that was sent the restore command within the last `limitMs`. */
-function ordered({ now, orders: { restore } }: RestoreObservation, nodes: readonly NodeRecord[], limit: number) {
-  return nodes.filter(({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limit);
+function filterRecentlyRestored(
+  { now, orders: { restore } }: RestoreObservation,
+  nodes: readonly NodeRecord[],
+  limitMs: number,
+) {
+  return nodes.filter(
+    ({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limitMs,
+  );
 }
 
 /** A freshly restored etcd needs time to elect a leader, and must not be wiped unless it has failed. */
-function whileRestoring({ observation, memory, where, withData }: Scene): RestoreStep | null {
-  const planes = ordered(observation, where('reports', 'mute'), restoreLimits.settle);
-  const limit = memory.isRestored ? restoreLimits.broken : restoreLimits.join;
-  return first(
-    unchangedMs(observation, memory) < limit ? wait('leader', planes) : { kind: 'leaderless', planes },
-    wait('order', withData.length > 0 ? [] : ordered(observation, where('empty'), restoreLimits.order)),
+function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreContext): RestoreStep | null {
+  const planes = filterRecentlyRestored(observation, where('reports', 'mute'), restoreTimeoutsMs.settle);
+  const limitMs = memory.isRestored ? restoreTimeoutsMs.broken : restoreTimeoutsMs.join;
+  return firstApplicableStep(
+    getMsSinceProgress(observation, memory) < limitMs ? waitStep('leader', planes) : { kind: 'leaderless', planes },
+    waitStep(
+      'order',
+      withData.length > 0 ? [] : filterRecentlyRestored(observation, where('empty'), restoreTimeoutsMs.order),
+    ),
   );
 }
 
 /** An etcd that reports nothing may be starting, or even healthy. */
-function whileMute({ observation, memory, where, withData, hasLeader }: Scene): RestoreStep | null {
-  const isEarly = !hasLeader && unchangedMs(observation, memory) < restoreLimits.broken;
-  return first(wait('status', isEarly ? where('mute') : []), blocked('healthy', withData.filter(isWellWithoutStatus)));
+function waitForEtcdStatus({ observation, memory, where, withData, hasLeader }: RestoreContext): RestoreStep | null {
+  const isEarly = !hasLeader && getMsSinceProgress(observation, memory) < restoreTimeoutsMs.broken;
+  return firstApplicableStep(
+    waitStep('status', isEarly ? where('mute') : []),
+    blockedStep('healthy', withData.filter(isHealthyWithoutStatus)),
+  );
 }
 
 /**
  * A leaderless member proves that others are missing. Discovery forgets a machine after 30 minutes, so the known
  * control planes explain this only if most of them are down and they look like a whole cluster.
  */
-function mayHaveUnseen({ observation, where, hasLeader }: Scene): boolean {
+function canHaveUnknownMembers({ observation, where, hasLeader }: RestoreContext): boolean {
   const { responding, silent } = groupControlPlanes(observation.nodes);
   const [running, known] = [where('reports').length, responding.length + silent.length];
   return running > 0 && !hasLeader && (running * 2 > known || known % 2 === 0 || observation.isListIncomplete);
 }
 
-function aboutRisks(scene: Scene): RestoreStep | null {
-  const { observation, memory, where, responding } = scene;
+function findUnacceptedRisk(context: RestoreContext): RestoreStep | null {
+  const { observation, memory, where, responding } = context;
   const reporting = where('reports');
   const risks: readonly (readonly [RestoreRisk, readonly NodeRecord[]])[] = [
-    ['corrupt', isCorrupt(observation, memory) ? reporting : []],
-    ['unseen members', mayHaveUnseen(scene) ? reporting : []],
+    ['corrupt', isEtcdCorrupt(observation, memory) ? reporting : []],
+    ['unseen members', canHaveUnknownMembers(context) ? reporting : []],
     ['crashes', memory.accepted.includes('corrupt') ? [] : where('crashes', 'mute')],
     ['foreign', explainForeignSnapshot(observation.snapshot.nodes, observation.nodes) === null ? [] : responding],
     ['no checksum', observation.snapshot.isCopy ? responding : []],
   ];
   const open = risks.filter(([risk]) => !memory.accepted.includes(risk));
-  return first(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
+  return firstApplicableStep(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
 }
 
 /** Returns the saved data if it is newer than the user's snapshot. Corrupt data is never offered. */
-function newerData({ observation: { newestSaved, snapshot }, memory }: Scene) {
+function findNewerSavedData({ observation: { newestSaved, snapshot }, memory }: RestoreContext) {
   const isNewer = newestSaved !== null && newestSaved.revision > (snapshot.revision ?? 0);
   return isNewer && !memory.accepted.includes('corrupt') ? newestSaved : null;
 }
 
 /** Saves each control plane's data, asks which data to restore, and measures what else a wipe would destroy. */
-function preparations(scene: Scene): RestoreStep | null {
-  const { observation, memory, where, withData } = scene;
+function nextPreparationStep(context: RestoreContext): RestoreStep | null {
+  const { observation, memory, where, withData } = context;
   const plane = where('reports', 'mute', 'crashes').find(({ address }) => !memory.saved.has(address));
-  if (plane) return { kind: 'save', plane, canAsk: etcdOn(observation, plane) !== 'crashes' };
-  const saved = newerData(scene);
+  if (plane) return { kind: 'save', plane, canAsk: getNodeEtcdState(observation, plane) !== 'crashes' };
+  const saved = findNewerSavedData(context);
   if (saved && saved.revision !== memory.choice?.revision) return { kind: 'choose', saved };
-  const planes = withData.filter((node) => !isApartOn(observation, node) && !memory.measured.has(node.address));
-  return first({ kind: 'measure', planes });
+  const planes = withData.filter(
+    (node) => !hasDedicatedEtcdVolume(observation, node) && !memory.measured.has(node.address),
+  );
+  return firstApplicableStep({ kind: 'measure', planes });
 }
 
 /** A control plane with old data refuses the restore or forms a second cluster, so all are wiped first. */
-function nextChange(scene: Scene): RestoreStep {
-  const { observation, memory, where, withData, hasLeader } = scene;
+function nextWipeOrRecoverStep(context: RestoreContext): RestoreStep {
+  const { observation, memory, where, withData, hasLeader } = context;
   const [wiped] = withData;
   if (wiped) return { kind: 'wipe', plane: wiped, planes: withData, hasLeader };
   const empty = where('empty');
   // A node that lost the restore command in a restart is sent it again.
   const plane = empty.find(({ address }) => address === observation.orders.restore?.address) ?? empty[0];
   if (!plane) return { kind: 'unreachable' };
-  return { kind: 'recover', plane, saved: memory.choice?.takesSaved ? newerData(scene) : null };
+  return { kind: 'recover', plane, saved: memory.choice?.takesSaved ? findNewerSavedData(context) : null };
 }
 
 /** Returns the restore command that started the running etcd, or null if there is no recent one. */
-function findActiveRestoreCommand({ now, orders: { restore } }: RestoreObservation, { isRestored }: RestoreMemory) {
-  return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume ? restore : null;
+function findActiveRestoreCommand({ now, orders: { restore } }: RestoreObservation, { isRestored }: RestoreProgress) {
+  return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreTimeoutsMs.resume ? restore : null;
 }
 
 /** Whether etcd has a leader and its data is not corrupt. */
-export const isEtcdUsable = (observation: RestoreObservation, memory: RestoreMemory): boolean =>
-  isEtcdAlive(observation.nodes, observation.etcd) && !isCorrupt(observation, memory);
+export const isEtcdUsable = (observation: RestoreObservation, memory: RestoreProgress): boolean =>
+  isEtcdAlive(observation.nodes, observation.etcd) && !isEtcdCorrupt(observation, memory);
 
 /**
  * The step depends only on what was observed and done, so a restore can continue even after `kill -9`. All checks and
  * questions come before the first wipe. `memory` must have been updated with `updateRestoreProgress`.
  */
-export function nextRestore(observation: RestoreObservation, memory: RestoreMemory): RestoreStep {
+export function nextRestoreStep(observation: RestoreObservation, memory: RestoreProgress): RestoreStep {
   if (isEtcdUsable(observation, memory)) {
     const order = findActiveRestoreCommand(observation, memory);
-    return order ? afterRestore(observation, memory, order) : withoutRestore(observation);
+    return order ? nextStepAfterRestore(observation, memory, order) : nextStepWithoutRestore(observation);
   }
-  const scene = buildRestoreContext(observation, memory);
+  const context = buildRestoreContext(observation, memory);
   return (
-    whileRestarting(scene) ??
-    whileRestoring(scene) ??
-    aboutSilent(scene) ??
-    checkPreconditions(scene) ??
-    whileMute(scene) ??
-    aboutRisks(scene) ??
-    preparations(scene) ??
-    nextChange(scene)
+    waitForRestarts(context) ??
+    waitForRestoredEtcd(context) ??
+    handleSilentNodes(context) ??
+    checkPreconditions(context) ??
+    waitForEtcdStatus(context) ??
+    findUnacceptedRisk(context) ??
+    nextPreparationStep(context) ??
+    nextWipeOrRecoverStep(context)
   );
 }
 
@@ -217,23 +245,25 @@ export function nextRestore(observation: RestoreObservation, memory: RestoreMemo
  * The key changes whenever the restore makes progress. `crashes` counts as `mute`, as a crashing etcd flips between
  * them.
  */
-function progressKey(observation: RestoreObservation, memory: RestoreMemory): string {
+function getProgressKey(observation: RestoreObservation, memory: RestoreProgress): string {
   const order = isEtcdUsable(observation, memory) ? findActiveRestoreCommand(observation, memory) : null;
   if (order)
-    return JSON.stringify(missingMembers(observation.nodes, order.address)?.map(({ address }) => address) ?? null);
+    return JSON.stringify(
+      listUnjoinedControlPlanes(observation.nodes, order.address)?.map(({ address }) => address) ?? null,
+    );
   const states = groupControlPlanes(observation.nodes).responding.map((node) => {
-    const state = etcdOn(observation, node);
+    const state = getNodeEtcdState(observation, node);
     return [node.address, state === 'crashes' ? 'mute' : state];
   });
   return JSON.stringify({ states });
 }
 
 /** A machine that responds is no longer lost, and the data of a wiped one no longer counts as saved. */
-export function updateRestoreProgress(memory: RestoreMemory, observation: RestoreObservation): RestoreMemory {
+export function updateRestoreProgress(memory: RestoreProgress, observation: RestoreObservation): RestoreProgress {
   const states = new Map(
-    groupControlPlanes(observation.nodes).responding.map((node) => [node.address, etcdOn(observation, node)]),
+    groupControlPlanes(observation.nodes).responding.map((node) => [node.address, getNodeEtcdState(observation, node)]),
   );
-  const key = progressKey(observation, memory);
+  const key = getProgressKey(observation, memory);
   const isNew = memory.unchanged?.key !== key;
   const hasData = ([address]: readonly [string, unknown]): boolean => states.get(address) !== 'empty';
   // An etcd that was broken may have recovered, so saving it is tried again.

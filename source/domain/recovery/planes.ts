@@ -1,13 +1,13 @@
 import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
-import { freshStatus, isEtcdApart } from '../etcd.ts';
+import { getFreshEtcdStatus, hasEtcdPartition } from '../etcd.ts';
 import { hasServiceFailed } from '../health.ts';
-import { lastValue, loading } from '../loaded.ts';
+import { getLastValue, loadingState } from '../loaded.ts';
 import { compareMinors, getMinorVersion } from '../minors.ts';
-import type { NodeRecord, Service } from '../node.ts';
-import { type PlaneDetails, type RestoreObservation, restoreLimits } from './restore-state.ts';
+import type { NodeRecord, TalosService } from '../node.ts';
+import { type ControlPlaneDetails, type RestoreObservation, restoreTimeoutsMs } from './restore-state.ts';
 
 /** This applies only to control planes that respond. */
-export type EtcdOnPlane =
+export type ControlPlaneEtcdState =
   /** The machine is shutting down. */
   | 'leaving'
   /** etcd is waiting for something else, e.g. the network. */
@@ -27,26 +27,27 @@ export type EtcdOnPlane =
   /** Part of a snapshot may be on the disk. */
   | 'restore failed';
 
-const unread: PlaneDetails = {
+const unreadControlPlaneDetails: ControlPlaneDetails = {
   isInit: null,
   volumes: null,
   etcdImage: null,
   hasImage: null,
   crashLine: null,
-  configuration: loading,
+  configuration: loadingState,
 };
 
 export const getControlPlaneDetails = (
   { details }: Pick<RestoreObservation, 'details'>,
   { address }: NodeRecord,
-): PlaneDetails => details.get(address) ?? unread;
+): ControlPlaneDetails => details.get(address) ?? unreadControlPlaneDetails;
 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
-export const isCrashing = (service: Service): boolean => service.state === 'Waiting' && hasServiceFailed(service);
+export const isServiceCrashing = (service: TalosService): boolean =>
+  service.state === 'Waiting' && hasServiceFailed(service);
 
 /** containerd may list the image under a longer name or by digest alone. An upgrade leaves the old image behind. */
-export function listsEtcdImage(images: readonly string[], wanted: string | null): boolean {
-  const [name = '', digest] = wanted?.split('@') ?? ['etcd'];
+export function hasEtcdImage(images: readonly string[], expected: string | null): boolean {
+  const [name = '', digest] = expected?.split('@') ?? ['etcd'];
   return images.some((image) => image.includes(digest ?? name.slice(name.lastIndexOf('/') + 1)));
 }
 
@@ -55,50 +56,53 @@ export function listsEtcdImage(images: readonly string[], wanted: string | null)
  * system/services/etcd.go). After a later state change (system/service_runner.go) it proves nothing, as etcd may have
  * joined since.
  */
-export function showsEmptyEtcd(kernelLog: readonly string[]): boolean {
+export function isEtcdEmptyInLog(kernelLog: readonly string[]): boolean {
   const waits = kernelLog.findLastIndex((line) => line.includes('etcd is waiting to join the cluster'));
   return waits > kernelLog.findLastIndex((line) => line.includes('service[etcd]('));
 }
 
 /** The messages come from `PreFunc` in Talos' system/services/etcd.go. */
-function classifyEtcdFailure(service: Service): EtcdOnPlane {
+function classifyEtcdFailure(service: TalosService): ControlPlaneEtcdState {
   if (hasGivenUpJoining(service)) return 'empty';
   if (service.message.includes('failed to pull image')) return 'pull failed';
   return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
 }
 
 /** An etcd with data is also briefly in the state `Preparing`. The wipe step waits this long itself. */
-const preparesMs = 10_000;
+const preparingGraceMs = 10_000;
 
-export function etcdOn(observation: RestoreObservation, node: NodeRecord): EtcdOnPlane {
-  const stage = lastValue(node.facts.machineStatus)?.stage ?? '';
+export function getNodeEtcdState(observation: RestoreObservation, node: NodeRecord): ControlPlaneEtcdState {
+  const stage = getLastValue(node.facts.machineStatus)?.stage ?? '';
   if (['resetting', 'rebooting', 'shutting down', 'upgrading'].includes(stage)) return 'leaving';
-  if (freshStatus(node) !== null) return 'reports';
+  if (getFreshEtcdStatus(node) !== null) return 'reports';
   const service = getEtcdService(node);
-  if (!service) return lastValue(node.facts.services) ? 'starting' : 'unread';
-  if (isCrashing(service)) return 'crashes';
+  if (!service) return getLastValue(node.facts.services) ? 'starting' : 'unread';
+  if (isServiceCrashing(service)) return 'crashes';
   if (service.state === 'Failed') return classifyEtcdFailure(service);
   if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
   if (service.state !== 'Preparing') return 'mute';
-  const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparesMs;
-  if (isNew && !isRestarting(observation, node)) return 'starting';
+  const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparingGraceMs;
+  if (isNew && !isRestartingAfterWipe(observation, node)) return 'starting';
   const { hasImage } = getControlPlaneDetails(observation, node);
   if (hasImage === null) return 'unread';
   return hasImage ? 'empty' : 'pulling';
 }
 
 /** Returns null if it is unknown whether etcd has its own partition. */
-export function isApartOn(observation: Pick<RestoreObservation, 'details'>, node: NodeRecord): boolean | null {
+export function hasDedicatedEtcdVolume(
+  observation: Pick<RestoreObservation, 'details'>,
+  node: NodeRecord,
+): boolean | null {
   const { volumes } = getControlPlaneDetails(observation, node);
-  if (volumes) return isEtcdApart(volumes);
-  const minor = getMinorVersion(lastValue(node.facts.version)?.talosVersion ?? '');
+  if (volumes) return hasEtcdPartition(volumes);
+  const minor = getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? '');
   return minor !== null && compareMinors(minor, '1.14') < 0 ? false : null;
 }
 
 /** Talos refuses a restore, and does not start etcd, until the time is in sync. */
-export const waitsForClock = ({ facts }: NodeRecord): boolean =>
-  lastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'time') ?? false;
+export const isWaitingForTimeSync = ({ facts }: NodeRecord): boolean =>
+  getLastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'time') ?? false;
 
 /** Whether the node was wiped so recently that it may still be restarting. */
-export const isRestarting = ({ now, orders }: RestoreObservation, { address }: NodeRecord): boolean =>
-  now - (orders.wipes.get(address) ?? Number.NEGATIVE_INFINITY) < restoreLimits.restart;
+export const isRestartingAfterWipe = ({ now, orders }: RestoreObservation, { address }: NodeRecord): boolean =>
+  now - (orders.wipes.get(address) ?? Number.NEGATIVE_INFINITY) < restoreTimeoutsMs.restart;

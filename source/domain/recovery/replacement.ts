@@ -1,33 +1,33 @@
 import {
-  deathUnconfirmed,
+  deathUnconfirmedMessage,
   findMachineNodeObjects,
   getMachineIdentifiers,
-  stillChecking,
+  stillCheckingMessage,
 } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
 import { talosTuiLine } from '../command-line.ts';
-import { durationText } from '../duration.ts';
-import type { MemberView } from '../etcd-members.ts';
+import { formatDuration } from '../duration.ts';
+import type { EtcdMemberView } from '../etcd-members.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import type { Loaded } from '../loaded.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { isGivenUp } from '../node-facts.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
+import { hasContactTimedOut } from '../node-facts.ts';
 
-export type Removal = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
+export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 
 /** This is what the cluster reports about a machine that is to be replaced. */
-export interface Remains {
+export interface ReplacementObservation {
   readonly node: NodeRecord;
   /** These are all known machines. */
   readonly nodes: readonly NodeRecord[];
   /** This is the machine's etcd member, even if it has been removed. It is null for a worker. */
-  readonly member: MemberView | null;
+  readonly member: EtcdMemberView | null;
   /** These are the ids of the current etcd members, or null if the list cannot be read now. */
   readonly listed: readonly string[] | null;
   /** These are all Kubernetes Node objects. A stale list counts as unknown. */
   readonly objects: Loaded<readonly KubernetesMachine[]>;
   /** Lists what blocks a removal, e.g. a lack of quorum or a missing role. */
-  readonly findBlockers: (request: Removal) => readonly string[];
+  readonly findBlockers: (request: RemovalRequest) => readonly string[];
 }
 
 /** This covers the current session only. It is not stored, as the cluster itself shows what is left to do. */
@@ -38,10 +38,10 @@ export interface ReplacementHistory {
   readonly isDeathConfirmed: boolean;
   readonly hasSnapshot: boolean;
   /** The cluster may still list these removed items for a moment. */
-  readonly removed: readonly Removal[];
+  readonly removed: readonly RemovalRequest[];
 }
 
-export const nothingReplaced: ReplacementHistory = {
+export const emptyReplacementHistory: ReplacementHistory = {
   waitsSince: null,
   isDeathConfirmed: false,
   hasSnapshot: false,
@@ -55,20 +55,24 @@ export type ReplacementStep =
       readonly message: string;
     }
   /** `wait` waits for Kubernetes to notice that the machine is dead, and `ask` asks the user. `request` comes next. */
-  | { readonly kind: 'wait' | 'ask'; readonly message: string; readonly request: Removal }
+  | { readonly kind: 'wait' | 'ask'; readonly message: string; readonly request: RemovalRequest }
   /** `snapshot` saves etcd before `request` changes it. `remove` cannot be undone. */
-  | { readonly kind: 'snapshot' | 'remove'; readonly request: Removal }
+  | { readonly kind: 'snapshot' | 'remove'; readonly request: RemovalRequest }
   /** Nothing is left of the machine, so its successor can join. */
   | { readonly kind: 'join' };
 
 /** Kubernetes takes up to 50 s (node-monitor-grace-period), and longer if the dead machine led its controllers. */
-const deathNoticeMs = 120_000;
+const notReadyTimeoutMs = 120_000;
 
-type Blocked = Extract<ReplacementStep, { readonly kind: 'blocked' }>;
+type BlockedStep = Extract<ReplacementStep, { readonly kind: 'blocked' }>;
 
-const blocked = (cause: Blocked['cause'], message: string): Blocked => ({ kind: 'blocked', cause, message });
+const blockedStep = (cause: BlockedStep['cause'], message: string): BlockedStep => ({
+  kind: 'blocked',
+  cause,
+  message,
+});
 
-function respondsMessage(name: string, member: MemberView | null): string {
+function describeRespondingNode(name: string, member: EtcdMemberView | null): string {
   if (member?.standing === 'healthy' && member.role === 'learner') {
     return `${name} has joined etcd, and does not vote yet: this can take a few minutes`;
   }
@@ -77,81 +81,92 @@ function respondsMessage(name: string, member: MemberView | null): string {
     : `${name} responds: shut it down or reset it first, or it joins again`;
 }
 
-const ownObjects = ({ node, nodes, member, objects }: Remains): readonly KubernetesMachine[] =>
+const findOwnNodeObjects = ({ node, nodes, member, objects }: ReplacementObservation): readonly KubernetesMachine[] =>
   objects.status === 'ok' ? findMachineNodeObjects(getMachineIdentifiers(node, member), objects.value, nodes) : [];
 
-const getRemovalKey = (request: Removal): string =>
+const getRemovalKey = (request: RemovalRequest): string =>
   request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;
 
 /** The dead member goes first, as it counts against quorum. Then go the Node objects, which keep volumes attached. */
-export function listPendingRemovals(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
-  const id = remains.member?.id ?? null;
-  const all: readonly Removal[] = [
-    ...(id !== null && remains.listed?.includes(id) ? [{ kind: 'remove member', memberId: id } as const] : []),
-    ...ownObjects(remains).map(({ name }) => ({ kind: 'delete node', name }) as const),
+export function listPendingRemovals(
+  observation: ReplacementObservation,
+  { removed }: ReplacementHistory,
+): readonly RemovalRequest[] {
+  const id = observation.member?.id ?? null;
+  const all: readonly RemovalRequest[] = [
+    ...(id !== null && observation.listed?.includes(id) ? [{ kind: 'remove member', memberId: id } as const] : []),
+    ...findOwnNodeObjects(observation).map(({ name }) => ({ kind: 'delete node', name }) as const),
   ];
   return all.filter((request) => !removed.map(getRemovalKey).includes(getRemovalKey(request)));
 }
 
-function getKubernetesReadError({ objects }: Remains): string | null {
+function getKubernetesReadError({ objects }: ReplacementObservation): string | null {
   if (objects.status === 'ok') return null;
   return 'error' in objects ? objects.error.message : 'no response yet';
 }
 
 /** Finds blockers that do not depend on Kubernetes. All removals are checked before the first one is made. */
-function findReplacementBlocker(remains: Remains, history: ReplacementHistory, now: number): Blocked | null {
-  const { node, member, listed, findBlockers } = remains;
+function findReplacementBlocker(
+  observation: ReplacementObservation,
+  history: ReplacementHistory,
+  now: number,
+): BlockedStep | null {
+  const { node, member, listed, findBlockers } = observation;
   const name = nodeName(node);
-  if (node.contact.state === 'answering') return blocked('responds', respondsMessage(name, member));
-  if (!isGivenUp(node, now)) return blocked('refused', stillChecking(name));
-  const isOutOfEtcd = roleOfNode(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
+  if (node.contact.state === 'answering') return blockedStep('responds', describeRespondingNode(name, member));
+  if (!hasContactTimedOut(node, now)) return blockedStep('refused', stillCheckingMessage(name));
+  const isOutOfEtcd = getNodeRole(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
   if (listed === null && !isOutOfEtcd) {
-    return blocked(
+    return blockedStep(
       'etcd unknown',
       `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${talosTuiLine('doctor')}`,
     );
   }
-  const reasons = new Set(listPendingRemovals(remains, history).flatMap((request) => findBlockers(request)));
-  return reasons.size === 0 ? null : blocked('refused', [...reasons].join('; '));
+  const reasons = new Set(listPendingRemovals(observation, history).flatMap((request) => findBlockers(request)));
+  return reasons.size === 0 ? null : blockedStep('refused', [...reasons].join('; '));
 }
 
 /**
  * The step depends on what the cluster reports now, so a replacement can continue after the program was killed. `now`
  * is in ms since the epoch.
  */
-export function nextReplacement(remains: Remains, history: ReplacementHistory, now: number): ReplacementStep {
-  const blocker = findReplacementBlocker(remains, history, now);
+export function nextReplacementStep(
+  observation: ReplacementObservation,
+  history: ReplacementHistory,
+  now: number,
+): ReplacementStep {
+  const blocker = findReplacementBlocker(observation, history, now);
   if (blocker) return blocker;
-  const name = nodeName(remains.node);
-  const unread = getKubernetesReadError(remains);
-  const [request] = listPendingRemovals(remains, history);
+  const name = nodeName(observation.node);
+  const readError = getKubernetesReadError(observation);
+  const [request] = listPendingRemovals(observation, history);
   if (!request) {
-    if (unread === null) return { kind: 'join' };
-    const message = `Kubernetes cannot be read (${unread}), so the Node object of ${name} may be left; try again later`;
-    return blocked('kubernetes unknown', message);
+    if (readError === null) return { kind: 'join' };
+    const message = `Kubernetes cannot be read (${readError}), so the Node object of ${name} may be left; try again later`;
+    return blockedStep('kubernetes unknown', message);
   }
-  const isReady = ownObjects(remains).some(({ ready }) => ready);
+  const isReady = findOwnNodeObjects(observation).some(({ ready }) => ready);
   const { waitsSince } = history;
   // Once the node has been observed as Ready, a failed read does not cut the wait short.
-  const isInDoubt = isReady || (unread !== null && waitsSince !== null);
-  if (isInDoubt && now - (waitsSince ?? now) < deathNoticeMs) {
-    const message = `${name} is still Ready in Kubernetes; waiting up to ${durationText(deathNoticeMs)} for that to change`;
+  const isInDoubt = isReady || (readError !== null && waitsSince !== null);
+  if (isInDoubt && now - (waitsSince ?? now) < notReadyTimeoutMs) {
+    const message = `${name} is still Ready in Kubernetes; waiting up to ${formatDuration(notReadyTimeoutMs)} for that to change`;
     return { kind: 'wait', message, request };
   }
   if (isReady) {
-    return blocked(
+    return blockedStep(
       'ready',
       `${name} is still Ready in Kubernetes, so it is probably running and only its Talos API does not respond; check its console and firewall, or switch it off first`,
     );
   }
-  if (unread !== null && !history.isDeathConfirmed) {
-    return { kind: 'ask', message: deathUnconfirmed(name, unread), request };
+  if (readError !== null && !history.isDeathConfirmed) {
+    return { kind: 'ask', message: deathUnconfirmedMessage(name, readError), request };
   }
   return { kind: request.kind === 'remove member' && !history.hasSnapshot ? 'snapshot' : 'remove', request };
 }
 
 /** Call this after the step has succeeded. `now` is when the step started, in ms since the epoch. */
-export function afterReplacementStep(
+export function recordReplacementStep(
   history: ReplacementHistory,
   step: ReplacementStep,
   now: number,

@@ -1,35 +1,35 @@
-import { timeSince } from '../age.ts';
+import { formatTimeSince } from '../age.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
-import { hasOnePlane } from '../etcd-members.ts';
+import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
-import { nodeName, nodeNames } from '../node.ts';
-import { userKey } from '../own-keys.ts';
-import type { RecoveryPlace } from './guide.ts';
-import type { RestoreEnd, RestoreObservation } from './restore-state.ts';
-import { etcdServiceMessages, talosctlOn, talosTuiCommand } from './restore-words.ts';
-import { keyOfTask } from './session.ts';
+import { joinNodeNames, nodeName } from '../node.ts';
+import { actionKeyLabel } from '../own-keys.ts';
+import type { RecoveryUiMode } from './guide.ts';
+import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
+import { directTalosctlLine, etcdServiceMessages, talosTuiCommandLine } from './restore-words.ts';
+import { getRecoveryKeyLabel } from './session.ts';
 
-type RestoreEndOfKind<Kind extends RestoreEnd['kind']> = Extract<RestoreEnd, { readonly kind: Kind }>;
+type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
 
-const tryAgain = (place: RecoveryPlace): string =>
-  place === 'screen' ? `press ${userKey('retry', 'r')} to start again` : 'run this again';
+const retryHint = (uiMode: RecoveryUiMode): string =>
+  uiMode === 'screen' ? `press ${actionKeyLabel('retry', 'r')} to start again` : 'run this again';
 
-const replaceByKey = (): string => `select it in the node list and press ${keyOfTask('replace')}`;
+const replaceKeyHint = (): string => `select it in the node list and press ${getRecoveryKeyLabel('replace')}`;
 
 function restoreBlockerLines(
   { obstacle, planes }: RestoreEndOfKind<'blocked'>,
-  place: RecoveryPlace,
+  uiMode: RecoveryUiMode,
 ): readonly MessageLine[] {
-  const again = tryAgain(place);
-  const names = nodeNames(planes);
+  const again = retryHint(uiMode);
+  const names = joinNodeNames(planes);
   switch (obstacle) {
     case 'init':
       return [
         `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
         `Change machine.type to controlplane and reboot, then ${again}:`,
         ...planes.flatMap((node) => [
-          talosctlOn(node, 'edit', 'machineconfig', '--mode=staged'),
-          talosctlOn(node, 'reboot', '--wait=false'),
+          directTalosctlLine(node, 'edit', 'machineconfig', '--mode=staged'),
+          directTalosctlLine(node, 'reboot', '--wait=false'),
         ]),
       ];
     case 'container':
@@ -44,7 +44,7 @@ function restoreBlockerLines(
       return [
         ...etcdServiceMessages(planes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
-        ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
+        ...planes.map((node) => directTalosctlLine(node, 'reboot', '--wait=false')),
       ];
     case 'hangs':
       return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
@@ -55,19 +55,19 @@ function restoreBlockerLines(
   }
 }
 
-function returnedLines(
+function quorumReturnedLines(
   observation: RestoreObservation,
   { planes, missing }: RestoreEndOfKind<'quorum returned'>,
-  place: RecoveryPlace,
+  uiMode: RecoveryUiMode,
 ): readonly MessageLine[] {
   const rejoins =
     'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page';
   const advice =
-    place === 'screen'
-      ? [`${rejoins} (${userKey('etcd', 'e')} in the node list).`]
-      : [`${rejoins}. To see the members:`, talosTuiCommand('etcd')];
+    uiMode === 'screen'
+      ? [`${rejoins} (${actionKeyLabel('etcd', 'e')} in the node list).`]
+      : [`${rejoins}. To see the members:`, talosTuiCommandLine('etcd')];
   const wipes = planes.map((node) => {
-    const ago = timeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
+    const ago = formatTimeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
     return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
   });
@@ -80,42 +80,42 @@ function returnedLines(
 }
 
 /** Describes how the restore ended and what the user should do now. */
-export function endLines(
+export function restoreOutcomeLines(
   observation: RestoreObservation,
-  end: RestoreEnd,
-  place: RecoveryPlace = 'shell',
+  end: RestoreOutcome,
+  uiMode: RecoveryUiMode = 'shell',
 ): readonly MessageLine[] {
-  const isOnScreen = place === 'screen';
-  const isAlone = hasOnePlane(observation.nodes);
+  const isOnScreen = uiMode === 'screen';
+  const isAlone = hasSingleControlPlane(observation.nodes);
   switch (end.kind) {
     case 'has quorum':
       if (isAlone) return ['etcd has quorum: there is nothing to restore.'];
       return [
         'etcd has quorum: there is nothing to restore.',
         isOnScreen
-          ? `To replace a dead control plane, ${replaceByKey()}.`
+          ? `To replace a dead control plane, ${replaceKeyHint()}.`
           : `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
-        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${userKey('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
+        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${actionKeyLabel('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
       ];
     case 'quorum returned':
-      return returnedLines(observation, end, place);
+      return quorumReturnedLines(observation, end, uiMode);
     case 'unreachable':
       return [
-        `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${tryAgain(place)}.`,
+        `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${retryHint(uiMode)}.`,
       ];
     case 'blocked':
-      return restoreBlockerLines(end, place);
+      return restoreBlockerLines(end, uiMode);
     case 'leaderless':
       if (isAlone) {
         return [
-          `etcd on ${nodeNames(end.planes)} was restored, but is not working.`,
-          `Check its log, then ${tryAgain(place)}:`,
-          ...end.planes.map((node) => talosTuiCommand('logs', nodeName(node), '-s', 'etcd')),
+          `etcd on ${joinNodeNames(end.planes)} was restored, but is not working.`,
+          `Check its log, then ${retryHint(uiMode)}:`,
+          ...end.planes.map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
         ];
       }
       return [
-        `etcd on ${nodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
-        `Start every control plane that has joined it, if one is off. Then ${tryAgain(place)}.`,
+        `etcd on ${joinNodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
+        `Start every control plane that has joined it, if one is off. Then ${retryHint(uiMode)}.`,
       ];
     case 'finished':
       return [
@@ -125,8 +125,8 @@ export function endLines(
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
         ...end.planes.flatMap((node) =>
           isOnScreen
-            ? [`To remove what is left of ${nodeName(node)}, ${replaceByKey()}.`]
-            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommand('replace', nodeName(node))],
+            ? [`To remove what is left of ${nodeName(node)}, ${replaceKeyHint()}.`]
+            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine('replace', nodeName(node))],
         ),
       ];
   }

@@ -1,9 +1,9 @@
 import { toCanonicalHost } from '../address.ts';
-import { type PastChange, placeChanges } from '../history.ts';
+import { mapChangesToNodes, type PastChange } from '../history.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
 /** These earlier commands are taken from the change log of talos-tui. */
-export interface RestoreOrders {
+export interface RestoreCommandHistory {
   /** This is the last restore command, or null if its node has been wiped since. `hasFailed` comes from talosctl. */
   readonly restore: { readonly address: string; readonly at: number; readonly hasFailed?: true } | null;
   /** This maps each address to the time when its etcd data was ordered to be wiped. */
@@ -13,15 +13,18 @@ export interface RestoreOrders {
 }
 
 /** `history` is sorted oldest first. */
-export function restoreOrders(history: readonly PastChange[], nodes: readonly NodeRecord[]): RestoreOrders {
-  const changes = placeChanges(history, nodes);
+export function buildRestoreHistory(
+  history: readonly PastChange[],
+  nodes: readonly NodeRecord[],
+): RestoreCommandHistory {
+  const changes = mapChangesToNodes(history, nodes);
   const wipes = changes.flatMap((one) => (one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : []));
   const order = changes.findLast(({ kind }) => kind === 'restore');
   // Only a wipe of the same node cancels the restore. Other nodes may be wiped later in order to join it.
-  const isOfNow = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
+  const isCurrent = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
   return {
     restore:
-      isOfNow && order.node
+      isCurrent && order.node
         ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
     removed: changes.flatMap((one) =>
@@ -35,5 +38,5 @@ export function restoreOrders(history: readonly PastChange[], nodes: readonly No
   };
 }
 
-export const mayBeReplaced = (node: NodeRecord, { removed }: RestoreOrders): boolean =>
+export const isPossiblyReplaced = (node: NodeRecord, { removed }: RestoreCommandHistory): boolean =>
   removed.includes(nodeName(node)) || removed.includes(toCanonicalHost(node.address));

@@ -1,30 +1,30 @@
 import { toCanonicalHost } from '../address.ts';
 import { talosTuiLine } from '../command-line.ts';
 import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../etcd.ts';
-import { hasOnePlane } from '../etcd-members.ts';
+import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
-import { isEtcdUsable, nextRestore } from './next-restore.ts';
-import { isApartOn } from './planes.ts';
-import { endLines } from './restore-end.ts';
+import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
+import { hasDedicatedEtcdVolume } from './planes.ts';
+import { restoreOutcomeLines } from './restore-end.ts';
 import {
-  type RestoreMemory,
   type RestoreObservation,
+  type RestoreProgress,
   type RestoreQuestion,
   type RestoreStep,
   withAnswer,
 } from './restore-state.ts';
 import {
-  adviceLines,
   describeRestoreWait,
-  failedRestores,
+  directTalosctlLine,
+  explainWipe,
+  failedRestoreLines,
+  joinAdviceLines,
   restoreQuestionLines,
-  talosctlOn,
-  talosTuiCommand,
-  unsavedLines,
-  wipeReasons,
+  saveFailedLines,
+  talosTuiCommandLine,
 } from './restore-words.ts';
-import { lossWarnings } from './wipe-loss.ts';
+import { describeWipeLosses } from './wipe-loss.ts';
 
 type SaveStep = Extract<RestoreStep, { readonly kind: 'save' }>;
 
@@ -33,14 +33,14 @@ export interface RestorePreview {
   readonly questions: readonly RestoreQuestion[];
   readonly saves: readonly SaveStep[];
   readonly step: Exclude<RestoreStep, RestoreQuestion | SaveStep>;
-  readonly memory: RestoreMemory;
+  readonly memory: RestoreProgress;
 }
 
-export function previewRestore(observation: RestoreObservation, start: RestoreMemory): RestorePreview {
+export function previewRestore(observation: RestoreObservation, start: RestoreProgress): RestorePreview {
   const questions: RestoreQuestion[] = [];
   const saves: SaveStep[] = [];
   for (let memory = start; ; ) {
-    const step = nextRestore(observation, memory);
+    const step = nextRestoreStep(observation, memory);
     if (step.kind === 'save') {
       saves.push(step);
       memory = { ...memory, saved: new Map(memory.saved).set(step.plane.address, step.canAsk) };
@@ -52,7 +52,7 @@ export function previewRestore(observation: RestoreObservation, start: RestoreMe
 }
 
 /** Returns the value of `step` in the JSON output of `etcd restore`. */
-export function restoreOutlook(observation: RestoreObservation, { step, memory }: RestorePreview) {
+export function getRestoreStepLabel(observation: RestoreObservation, { step, memory }: RestorePreview) {
   if (isEtcdUsable(observation, memory)) return 'has quorum';
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
@@ -62,30 +62,30 @@ export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }
 
-function saveLines(saves: readonly SaveStep[]): readonly MessageLine[] {
+function saveInstructionLines(saves: readonly SaveStep[]): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
     ...running.map(({ plane }) =>
-      talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(plane.address)),
+      talosTuiCommandLine('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(plane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(plane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => saveFailedLines(plane)),
   ];
 }
 
-function stepLines(
+function stepInstructionLines(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: ManualRestoreSnapshot,
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
-    talosctlOn(node, ...wipeEtcdCommand(isApartOn(observation, node) ?? false));
+    directTalosctlLine(node, ...wipeEtcdCommand(hasDedicatedEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
-        ...wipeReasons(observation, step),
-        ...lossWarnings(observation, preview.memory, step.planes),
+        ...explainWipe(observation, step),
+        ...describeWipeLosses(observation, preview.memory, step.planes),
         'Wipe every control plane that has data:',
         ...step.planes.map(wipe),
         'When they have restarted, run this again.',
@@ -95,26 +95,26 @@ function stepLines(
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
-        talosctlOn(step.plane, ...restoreEtcdCommand(snapshot)),
-        `${hasOnePlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
+        directTalosctlLine(step.plane, ...restoreEtcdCommand(snapshot)),
+        `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
       return [
-        ...failedRestores(observation),
+        ...failedRestoreLines(observation),
         `Nothing can be done yet: ${describeRestoreWait(step)}.`,
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
-      return adviceLines(observation, step);
+      return joinAdviceLines(observation, step);
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
-        talosTuiCommand('restart', nodeName(step.plane), 'kubelet'),
+        talosTuiCommandLine('restart', nodeName(step.plane), 'kubelet'),
       ];
     case 'measure':
       return [];
     default:
-      return endLines(observation, step);
+      return restoreOutcomeLines(observation, step);
   }
 }
 
@@ -126,26 +126,26 @@ export function restorePreviewLines(
 ): readonly MessageLine[] {
   return [
     ...preview.questions.flatMap((question) => restoreQuestionLines(observation, question)),
-    ...saveLines(preview.saves),
-    ...stepLines(observation, preview, snapshot),
+    ...saveInstructionLines(preview.saves),
+    ...stepInstructionLines(observation, preview, snapshot),
   ];
 }
 
 /** Returns the warnings that a script should see before it runs the commands. */
-export function restoreWarnings(
+export function listRestoreWarnings(
   observation: RestoreObservation,
   { questions, step, memory }: RestorePreview,
 ): readonly string[] {
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
     .flatMap((one) => restoreQuestionLines(observation, one).slice(0, 1));
-  const ofStep =
+  const stepWarnings =
     step.kind === 'wipe'
-      ? [...wipeReasons(observation, step), ...lossWarnings(observation, memory, step.planes)]
+      ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.planes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
-        ? endLines(observation, step)
+        ? restoreOutcomeLines(observation, step)
         : step.kind === 'wait'
           ? [describeRestoreWait(step)]
           : [];
-  return [...risks, ...ofStep].filter((line) => typeof line === 'string');
+  return [...risks, ...stepWarnings].filter((line) => typeof line === 'string');
 }

@@ -3,10 +3,10 @@ import { minuteMs } from '../duration.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
-import type { RestoreOrders } from './restore-orders.ts';
+import type { RestoreCommandHistory } from './restore-orders.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */
-export interface PlaneDetails {
+export interface ControlPlaneDetails {
   /** This is true if the node has the deprecated machine type `init`. */
   readonly isInit: boolean | null;
   readonly volumes: readonly VolumeStatus[] | null;
@@ -20,7 +20,7 @@ export interface PlaneDetails {
   readonly configuration: PendingConfiguration;
 }
 
-export interface SavedData {
+export interface PreWipeSnapshot {
   readonly file: string;
   readonly revision: number;
   /** The time is in ms since the epoch. */
@@ -35,8 +35,8 @@ export interface RestoreObservation {
   /** This is true if there is evidence that machines are missing from the node list. */
   readonly isListIncomplete: boolean;
   /** The keys are node addresses. */
-  readonly details: ReadonlyMap<string, PlaneDetails>;
-  readonly orders: RestoreOrders;
+  readonly details: ReadonlyMap<string, ControlPlaneDetails>;
+  readonly orders: RestoreCommandHistory;
   /** This is the snapshot that the user named. `nodes` lists the names of the nodes in it, if they are known. */
   readonly snapshot: {
     readonly isCopy: boolean;
@@ -44,7 +44,7 @@ export interface RestoreObservation {
     readonly nodes: readonly string[];
   };
   /** This is the pre-wipe snapshot with the highest revision, or null if there is none. */
-  readonly newestSaved: SavedData | null;
+  readonly newestSaved: PreWipeSnapshot | null;
 }
 
 /** Only the user can assess these risks. The values are stored on disk. */
@@ -60,13 +60,13 @@ export interface RestoreAnswers {
   readonly choice: { readonly revision: number; readonly takesSaved: boolean } | null;
 }
 
-export const noAnswers: RestoreAnswers = { lost: [], accepted: [], choice: null };
+export const emptyRestoreAnswers: RestoreAnswers = { lost: [], accepted: [], choice: null };
 
 /** This says why a control plane is missing from the restored etcd. */
 export type JoinProblem = 'old data' | 'gave up' | 'late';
 
 /** This records what the restore has done, apart from the commands in the audit log. */
-export interface RestoreMemory extends RestoreAnswers {
+export interface RestoreProgress extends RestoreAnswers {
   /** This says, by address, whether a control plane's data was saved. There is no entry until that is tried. */
   readonly saved: ReadonlyMap<string, boolean>;
   /** This lists, by address, what else a wipe deletes. An entry is null if the read failed. */
@@ -79,7 +79,7 @@ export interface RestoreMemory extends RestoreAnswers {
   readonly unchanged: { readonly key: string; readonly since: number } | null;
 }
 
-export const startMemory = (answers: RestoreAnswers = noAnswers): RestoreMemory => ({
+export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnswers): RestoreProgress => ({
   ...answers,
   saved: new Map(),
   measured: new Map(),
@@ -89,32 +89,32 @@ export const startMemory = (answers: RestoreAnswers = noAnswers): RestoreMemory 
 });
 
 /** `leader` waits for the restored etcd to elect one. `order` waits for etcd to start after the restore command. */
-export type RestoreWait = 'restart' | 'start' | 'clock' | 'image' | 'status' | 'order' | 'leader' | 'join';
+export type RestoreWaitReason = 'restart' | 'start' | 'clock' | 'image' | 'status' | 'order' | 'leader' | 'join';
 
 /** `unread` means that a value needed for a check could not be read. */
 export type RestoreBlocker = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread';
 
-type OfPlane<Kind> = { readonly kind: Kind; readonly plane: NodeRecord };
-type OfPlanes<Kind> = { readonly kind: Kind; readonly planes: readonly NodeRecord[] };
+type SingleNodeStep<Kind> = { readonly kind: Kind; readonly plane: NodeRecord };
+type MultiNodeStep<Kind> = { readonly kind: Kind; readonly planes: readonly NodeRecord[] };
 
-export type RestoreEnd =
+export type RestoreOutcome =
   | { readonly kind: 'has quorum' }
   /** The old etcd came back after `planes` were wiped. `missing` lists the ones that have not rejoined. */
-  | (OfPlanes<'quorum returned'> & { readonly missing: readonly NodeRecord[] })
+  | (MultiNodeStep<'quorum returned'> & { readonly missing: readonly NodeRecord[] })
   /** No control plane responds. */
   | { readonly kind: 'unreachable' }
-  | (OfPlanes<'blocked'> & { readonly obstacle: RestoreBlocker })
+  | (MultiNodeStep<'blocked'> & { readonly obstacle: RestoreBlocker })
   /** The restored etcd has lost its leader. */
-  | OfPlanes<'leaderless'>
+  | MultiNodeStep<'leaderless'>
   /** `planes` lists the control planes that were given up. */
-  | OfPlanes<'finished'>;
+  | MultiNodeStep<'finished'>;
 
 export type RestoreQuestion =
-  | OfPlane<'give up'>
-  | (OfPlanes<'accept'> & { readonly risk: RestoreRisk })
-  | { readonly kind: 'choose'; readonly saved: SavedData };
+  | SingleNodeStep<'give up'>
+  | (MultiNodeStep<'accept'> & { readonly risk: RestoreRisk })
+  | { readonly kind: 'choose'; readonly saved: PreWipeSnapshot };
 
-export interface WipeStep extends OfPlane<'wipe'> {
+export interface WipeStep extends SingleNodeStep<'wipe'> {
   /** These control planes are still to be wiped, starting with `plane`. */
   readonly planes: readonly NodeRecord[];
   /** If true, the corrupt etcd still has a leader, so a wiped machine would rejoin it. */
@@ -122,33 +122,33 @@ export interface WipeStep extends OfPlane<'wipe'> {
 }
 
 export type RestoreStep =
-  | RestoreEnd
+  | RestoreOutcome
   | RestoreQuestion
-  | (OfPlanes<'wait'> & { readonly what: RestoreWait })
+  | (MultiNodeStep<'wait'> & { readonly what: RestoreWaitReason })
   /** `canAsk` is false if etcd is not running on the node, so only its database file can be copied. */
-  | (OfPlane<'save'> & { readonly canAsk: boolean })
+  | (SingleNodeStep<'save'> & { readonly canAsk: boolean })
   /** This step finds out what else a wipe would delete. */
-  | OfPlanes<'measure'>
+  | MultiNodeStep<'measure'>
   | WipeStep
   /** If `saved` is set, it is restored instead of the user's snapshot. */
-  | (OfPlane<'recover'> & { readonly saved: SavedData | null })
-  | (OfPlane<'advise'> & { readonly problem: JoinProblem })
+  | (SingleNodeStep<'recover'> & { readonly saved: PreWipeSnapshot | null })
+  | (SingleNodeStep<'advise'> & { readonly problem: JoinProblem })
   /** `left` counts the kubelets that still need a restart, including this one. */
-  | (OfPlane<'restart kubelet'> & { readonly left: number });
+  | (SingleNodeStep<'restart kubelet'> & { readonly left: number });
 
-const ends: readonly RestoreStep['kind'][] = [
+const outcomeKinds: readonly RestoreStep['kind'][] = [
   'has quorum',
   'quorum returned',
   'unreachable',
   'blocked',
   'leaderless',
   'finished',
-] satisfies RestoreEnd['kind'][];
+] satisfies RestoreOutcome['kind'][];
 
-export const isRestoreEnd = (step: RestoreStep): step is RestoreEnd => ends.includes(step.kind);
+export const isRestoreOutcome = (step: RestoreStep): step is RestoreOutcome => outcomeKinds.includes(step.kind);
 
 /** Records that the user agreed to continue. `takesSaved` is the answer to a `choose` question. */
-export function withAnswer(memory: RestoreMemory, question: RestoreQuestion, takesSaved = false): RestoreMemory {
+export function withAnswer(memory: RestoreProgress, question: RestoreQuestion, takesSaved = false): RestoreProgress {
   switch (question.kind) {
     case 'give up':
       return { ...memory, lost: [...memory.lost, question.plane.address] };
@@ -159,7 +159,7 @@ export function withAnswer(memory: RestoreMemory, question: RestoreQuestion, tak
   }
 }
 
-export const restoreLimits = {
+export const restoreTimeoutsMs = {
   /** An etcd that reports nothing for this long is broken. */
   broken: minuteMs,
   /** A control plane that is still waiting after this long has lost the restore command in a restart. */
@@ -174,5 +174,5 @@ export const restoreLimits = {
   resume: 24 * 60 * minuteMs,
 } as const;
 
-export const unchangedMs = ({ now }: RestoreObservation, { unchanged }: RestoreMemory): number =>
+export const getMsSinceProgress = ({ now }: RestoreObservation, { unchanged }: RestoreProgress): number =>
   now - (unchanged?.since ?? now);

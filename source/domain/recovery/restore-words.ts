@@ -1,32 +1,32 @@
 import { toCanonicalHost } from '../address.ts';
-import { timeSince } from '../age.ts';
+import { formatTimeSince } from '../age.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { wipeEtcdCommand } from '../etcd.ts';
 import { getCorruptionScope, groupControlPlanes } from '../etcd-members.ts';
-import { unnamedCorruption } from '../etcd-words.ts';
+import { unnamedCorruptionRemedy } from '../etcd-words.ts';
 import type { MessageLine } from '../lines.ts';
-import { type NodeRecord, nameWithAddress, nodeName, nodeNames } from '../node.ts';
-import { counted } from '../words.ts';
-import type { RecoveryPlace } from './guide.ts';
-import { etcdOn, getControlPlaneDetails, isApartOn, isRestarting } from './planes.ts';
-import { mayBeReplaced } from './restore-orders.ts';
+import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName } from '../node.ts';
+import { pluralize } from '../words.ts';
+import type { RecoveryUiMode } from './guide.ts';
+import { getControlPlaneDetails, getNodeEtcdState, hasDedicatedEtcdVolume, isRestartingAfterWipe } from './planes.ts';
+import { isPossiblyReplaced } from './restore-orders.ts';
 import {
   type RestoreObservation,
   type RestoreQuestion,
   type RestoreRisk,
   type RestoreStep,
-  restoreLimits,
+  restoreTimeoutsMs,
 } from './restore-state.ts';
-import { keyOfTask } from './session.ts';
+import { getRecoveryKeyLabel } from './session.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
-export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): MessageLine => ({
+export const directTalosctlLine = ({ address }: NodeRecord, ...args: readonly string[]): MessageLine => ({
   command: talosctlLine(...args, '--endpoints', toCanonicalHost(address), '-n', toCanonicalHost(address)),
 });
 
-export const talosTuiCommand = (...args: readonly string[]): MessageLine => ({
+export const talosTuiCommandLine = (...args: readonly string[]): MessageLine => ({
   command: talosTuiLine(...args),
 });
 
@@ -36,7 +36,7 @@ export const etcdServiceMessages = (planes: readonly NodeRecord[]): readonly str
   planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);
 
 export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>): string {
-  const names = nodeNames(planes);
+  const names = joinNodeNames(planes);
   switch (what) {
     case 'restart':
       return `waiting for ${names} to restart`;
@@ -57,29 +57,29 @@ export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>)
   }
 }
 
-function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly MessageLine[] {
+function lostNodeWarningLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly MessageLine[] {
   const { restore } = orders;
   return [
     `${nameWithAddress(plane)} is not responding.`,
-    ...(mayBeReplaced(plane, orders)
+    ...(isPossiblyReplaced(plane, orders)
       ? [
           'A member with this name or address was removed from etcd before. If this is that machine, leave it off. Otherwise, first try to start it again.',
         ]
       : ['First try to start it again, or to repair its network: that is better than any restore.']),
     ...(restore?.address === plane.address
       ? [
-          `It was told to restore etcd ${timeSince(restore.at, now)} ago. If etcd runs there, another restore creates a second cluster.`,
+          `It was told to restore etcd ${formatTimeSince(restore.at, now)} ago. If etcd runs there, another restore creates a second cluster.`,
         ]
       : []),
     'If it is permanently lost, wipe its disk before you ever start it again, or it may form a second cluster.',
   ];
 }
 
-function riskLines(
+function riskWarningLines(
   observation: RestoreObservation,
   { risk, planes }: RestoreStepOfKind<'accept'>,
 ): readonly MessageLine[] {
-  const names = nodeNames(planes);
+  const names = joinNodeNames(planes);
   switch (risk) {
     case 'unseen members':
       return [
@@ -89,7 +89,7 @@ function riskLines(
       ];
     case 'corrupt':
       if (getCorruptionScope(observation.nodes) === 'unnamed')
-        return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
+        return [`etcd has the alarm CORRUPT. ${unnamedCorruptionRemedy}`];
       return [
         `etcd has the alarm CORRUPT on every member that responds (${names}), so none has intact data for the others. Use a snapshot from before the damage.`,
       ];
@@ -101,7 +101,7 @@ function riskLines(
           return crashLine === null ? etcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
-        ...planes.slice(0, 1).map((node) => talosTuiCommand('logs', nodeName(node), '-s', 'etcd')),
+        ...planes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
       ];
     case 'foreign':
       return [
@@ -120,20 +120,20 @@ export function restoreQuestionLines(
   observation: RestoreObservation,
   question: RestoreQuestion,
 ): readonly MessageLine[] {
-  if (question.kind === 'give up') return giveUpLines(observation, question.plane);
-  if (question.kind === 'accept') return riskLines(observation, question);
+  if (question.kind === 'give up') return lostNodeWarningLines(observation, question.plane);
+  if (question.kind === 'accept') return riskWarningLines(observation, question);
   const { revision } = observation.snapshot;
   const { at } = question.saved;
   return [
-    `The newest data was saved from a control plane ${timeSince(at, observation.now)} ago: revision ${question.saved.revision}. Your snapshot has ${revision === null ? 'an unknown revision' : `revision ${revision}`}.`,
-    observation.now - at > restoreLimits.resume
+    `The newest data was saved from a control plane ${formatTimeSince(at, observation.now)} ago: revision ${question.saved.revision}. Your snapshot has ${revision === null ? 'an unknown revision' : `revision ${revision}`}.`,
+    observation.now - at > restoreTimeoutsMs.resume
       ? 'If etcd has worked since then, that data is from an earlier restore and out of date, so restore yours.'
       : 'Restore yours only if you want to go back to its time, e.g. because something was deleted later.',
   ];
 }
 
 /** Each risk has a word that the user types to accept it, and a description of what that does. */
-export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: string, purpose: string]>> = {
+export const confirmationByRisk: Readonly<Record<RestoreRisk, readonly [word: string, purpose: string]>> = {
   'unseen members': ['lost', 'continue without the other members'],
   corrupt: ['corrupt', 'replace the data of all members'],
   crashes: ['damaged', 'give up the data there'],
@@ -142,46 +142,46 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
 };
 
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
-export function adviceLines(
+export function joinAdviceLines(
   observation: RestoreObservation,
   { plane, problem }: RestoreStepOfKind<'advise'>,
-  place: RecoveryPlace = 'shell',
+  uiMode: RecoveryUiMode = 'shell',
 ): readonly MessageLine[] {
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
-      const isApart = isApartOn(observation, plane) ?? false;
+      const isApart = hasDedicatedEtcdVolume(observation, plane) ?? false;
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        talosctlOn(plane, ...wipeEtcdCommand(isApart)),
+        directTalosctlLine(plane, ...wipeEtcdCommand(isApart)),
       ];
     }
     case 'gave up':
       return [
         `etcd on ${name} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-        talosctlOn(plane, 'reboot', '--wait=false'),
+        directTalosctlLine(plane, 'reboot', '--wait=false'),
       ];
     case 'late':
       return [
         `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
-        ['reports', 'mute', 'crashes'].includes(etcdOn(observation, plane))
-          ? talosTuiCommand('logs', name, '-s', 'etcd')
-          : talosctlOn(plane, 'dmesg'),
-        place === 'screen'
-          ? `You can leave this page with Esc, and return with ${keyOfTask('restore')}.`
+        ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, plane))
+          ? talosTuiCommandLine('logs', name, '-s', 'etcd')
+          : directTalosctlLine(plane, 'dmesg'),
+        uiMode === 'screen'
+          ? `You can leave this page with Esc, and return with ${getRecoveryKeyLabel('restore')}.`
           : 'You can leave with Ctrl+C, and continue later with the same command.',
       ];
   }
 }
 
 /** Confirming restarts one by one is quick up to this many. Above it, other tools are suggested. */
-const fewKubelets = 10;
+const maxManualKubeletRestarts = 10;
 
-export const kubeletLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [
-  `Each kubelet must restart to notice the restore: ${counted(left, 'worker')} left.`,
-  ...(left > fewKubelets
+export const kubeletRestartLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [
+  `Each kubelet must restart to notice the restore: ${pluralize(left, 'worker')} left.`,
+  ...(left > maxManualKubeletRestarts
     ? [
         'Kubernetes is already working, so you can also use your own tools: restart the kubelets, then the network plugin and other controllers.',
       ]
@@ -189,29 +189,31 @@ export const kubeletLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): re
 ];
 
 /** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
-export const unsavedLines = (plane: NodeRecord): readonly MessageLine[] => [
+export const saveFailedLines = (plane: NodeRecord): readonly MessageLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
-  talosctlOn(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
+  directTalosctlLine(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */
-export const failedRestores = (observation: RestoreObservation): readonly string[] =>
+export const failedRestoreLines = (observation: RestoreObservation): readonly string[] =>
   groupControlPlanes(observation.nodes)
-    .responding.filter((node) => etcdOn(observation, node) === 'restore failed')
+    .responding.filter((node) => getNodeEtcdState(observation, node) === 'restore failed')
     .flatMap((node) => [
       `etcd on ${nodeName(node)} could not be restored: ${getEtcdService(node)?.message}`,
       'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
     ]);
 
 /** Explains why these control planes must be wiped again, and how urgent that is. */
-export function wipeReasons(
+export function explainWipe(
   observation: RestoreObservation,
   { planes, hasLeader }: RestoreStepOfKind<'wipe'>,
 ): readonly string[] {
-  const again = planes.filter((node) => etcdOn(observation, node) === 'reports' && isRestarting(observation, node));
+  const again = planes.filter(
+    (node) => getNodeEtcdState(observation, node) === 'reports' && isRestartingAfterWipe(observation, node),
+  );
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
-    ...failedRestores(observation),
+    ...failedRestoreLines(observation),
     ...(hasLeader && planes.length > 1
       ? [
           'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
@@ -228,11 +230,13 @@ export function findRestoreRetryReason(
 ): string | null {
   const { restore } = observation.orders;
   const { responding } = groupControlPlanes(observation.nodes);
-  const back = responding.filter((node) => etcdOn(observation, node) === 'reports');
+  const back = responding.filter((node) => getNodeEtcdState(observation, node) === 'reports');
   if (!restore || restore.at < requestedAt || restore.hasFailed) {
-    return back.length === 0 ? null : `etcd has data again on ${nodeNames(back)}.`;
+    return back.length === 0 ? null : `etcd has data again on ${joinNodeNames(back)}.`;
   }
-  const isEmpty = responding.some((node) => node.address === plane.address && etcdOn(observation, node) === 'empty');
+  const isEmpty = responding.some(
+    (node) => node.address === plane.address && getNodeEtcdState(observation, node) === 'empty',
+  );
   return isEmpty
     ? `etcd on ${nodeName(plane)} still has no data. A reboot interrupts the restore, so retry it on this control plane.`
     : null;

@@ -1,13 +1,13 @@
 import { talosTuiLine } from '../command-line.ts';
 import type { MessageLine } from '../lines.ts';
-import { userKey } from '../own-keys.ts';
+import { actionKeyLabel } from '../own-keys.ts';
 import {
   type RecoveryChange,
   type RecoveryNoteKind,
   type RecoveryPhase,
   type RecoveryResult,
   type RecoveryTask,
-  recoveryPhases,
+  recoveryPhasesByTask,
 } from './guide.ts';
 
 /** The user makes this request on the screen. Paths are as typed. */
@@ -62,7 +62,7 @@ export interface RecoverySession {
   readonly result: RecoveryResult | null;
 }
 
-const waiting = (phase: RecoveryPhase): SessionPhase => ({
+const createWaitingPhase = (phase: RecoveryPhase): SessionPhase => ({
   phase,
   state: 'waiting',
   startedAt: null,
@@ -70,10 +70,10 @@ const waiting = (phase: RecoveryPhase): SessionPhase => ({
 });
 
 /** Skipped phases are dropped. When the task goes back to an earlier phase, later ones are reset to waiting. */
-export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: number): RecoverySession {
-  const order: readonly RecoveryPhase[] = recoveryPhases[session.request.task];
+export function enterRecoveryPhase(session: RecoverySession, phase: RecoveryPhase, now: number): RecoverySession {
+  const order: readonly RecoveryPhase[] = recoveryPhasesByTask[session.request.task];
   const phases = order.flatMap((one, at): SessionPhase[] => {
-    const known = session.phases.find((old) => old.phase === one) ?? waiting(one);
+    const known = session.phases.find((old) => old.phase === one) ?? createWaitingPhase(one);
     if (one === phase) return [{ phase, state: 'running', startedAt: known.startedAt ?? now, endedAt: null }];
     if (at > order.indexOf(phase)) return [{ ...known, state: 'waiting' }];
     return known.startedAt === null
@@ -86,7 +86,7 @@ export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: num
 }
 
 /** A restore continues if a control plane cannot be saved, but the save phase is marked as incomplete. */
-export function withNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
+export function withRecoveryNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
   const phases = session.phases.map(
     (one): SessionPhase =>
       note.kind === 'failed' && one.phase === 'save' && one.state === 'running' ? { ...one, isIncomplete: true } : one,
@@ -94,12 +94,12 @@ export function withNote(session: RecoverySession, note: RecoveryNote): Recovery
   return { ...session, phases, notes: [...session.notes, note] };
 }
 
-export function newSession(request: RecoveryRequest, now: number): RecoverySession {
+export function createRecoverySession(request: RecoveryRequest, now: number): RecoverySession {
   const empty = { phases: [], notes: [], answered: 0, question: null, running: null, result: null };
-  return inPhase({ ...empty, request, words: 'reading the cluster', isHalfDone: false }, 'check', now);
+  return enterRecoveryPhase({ ...empty, request, words: 'reading the cluster', isHalfDone: false }, 'check', now);
 }
 
-export function endedSession(session: RecoverySession, result: RecoveryResult, now: number): RecoverySession {
+export function endRecoverySession(session: RecoverySession, result: RecoveryResult, now: number): RecoverySession {
   const isComplete = result.kind === 'complete';
   const phases = session.phases
     .filter(({ state }) => !isComplete || state !== 'waiting')
@@ -112,13 +112,17 @@ export function endedSession(session: RecoverySession, result: RecoveryResult, n
   return { ...session, phases, question: null, running: null, result };
 }
 
-export const recoveryNouns = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
+export const recoveryNounByTask = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
 
-export const keyOfTask = (task: RecoveryTask): string =>
-  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[task];
+export const getRecoveryKeyLabel = (task: RecoveryTask): string =>
+  ({
+    backup: actionKeyLabel('backup', 'b'),
+    restore: actionKeyLabel('restore', 'V'),
+    replace: actionKeyLabel('replace', 'P'),
+  })[task];
 
 /** Returns the command line that is equivalent to the request. */
-export function recoveryCommand(request: RecoveryRequest): string {
+export function formatRecoveryCommand(request: RecoveryRequest): string {
   if (request.task === 'replace') return talosTuiLine('replace', request.name);
   if (request.task === 'restore') {
     const { path, ageIdentity } = request;
@@ -130,15 +134,15 @@ export function recoveryCommand(request: RecoveryRequest): string {
     );
   }
   const { path, keep, recipients } = request;
-  const keeping = keep === null ? [] : ['--keep', String(keep)];
-  return talosTuiLine('etcd', 'snapshot', path, ...keeping, ...recipients.flatMap((key) => ['--age-recipient', key]));
+  const keepArgs = keep === null ? [] : ['--keep', String(keep)];
+  return talosTuiLine('etcd', 'snapshot', path, ...keepArgs, ...recipients.flatMap((key) => ['--age-recipient', key]));
 }
 
 /** Says what is left if the session ends now, and how to continue. Returns nothing if the cluster is unchanged. */
-export function unfinishedSentences({ request, running, isHalfDone, result }: RecoverySession): readonly string[] {
+export function describeUnfinishedWork({ request, running, isHalfDone, result }: RecoverySession): readonly string[] {
   if (!isHalfDone || (result !== null && result.kind !== 'stopped')) return [];
   return [
     ...(running === null ? [] : [`"${running.title}" was started, and its result is not checked.`]),
-    `The ${recoveryNouns[request.task]} is not finished. To continue it, run: ${recoveryCommand(request)}`,
+    `The ${recoveryNounByTask[request.task]} is not finished. To continue it, run: ${formatRecoveryCommand(request)}`,
   ];
 }

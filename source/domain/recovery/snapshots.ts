@@ -1,22 +1,27 @@
-import { firstLabel } from '../drift/match-nodes.ts';
+import { getShortHostname } from '../drift/match-nodes.ts';
 import { dayMs } from '../duration.ts';
-import { inStepEntries } from '../etcd.ts';
-import { type MemberView, pickMemberToQuery } from '../etcd-members.ts';
+import { maxRaftLagEntries } from '../etcd.ts';
+import { type EtcdMemberView, pickMemberToQuery } from '../etcd-members.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
-import { getSnapshotOwnership, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
-import { type DatedSnapshot, inOrderOfAge, isInFuture } from '../snapshot-order.ts';
+import {
+  getSnapshotOwnership,
+  type ParsedSnapshotName,
+  parseSnapshotName,
+  type SnapshotOwner,
+} from '../snapshot-names.ts';
+import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snapshot-order.ts';
 import { joinFirst } from '../words.ts';
 
 /** Judging by its name, this file is a snapshot of this cluster. */
-export interface Backup extends SnapshotName {
+export interface BackupFile extends ParsedSnapshotName {
   /** This is false if only the cluster name matches. Such a file is offered for a restore but never deleted. */
   readonly isProven: boolean;
 }
 
-function ownFiles(files: readonly string[], owner: SnapshotOwner): readonly Backup[] {
+function parseOwnSnapshotFiles(files: readonly string[], owner: SnapshotOwner): readonly BackupFile[] {
   return files.flatMap((file) => {
-    const name = readSnapshotName(file);
+    const name = parseSnapshotName(file);
     const ownership = name && getSnapshotOwnership(name, owner);
     const isProven = ownership === 'proven';
     return name && (isProven || ownership === 'likely') ? [{ ...name, isProven }] : [];
@@ -24,24 +29,24 @@ function ownFiles(files: readonly string[], owner: SnapshotOwner): readonly Back
 }
 
 /** The backups are sorted oldest first. */
-export const listClusterBackups = (files: readonly string[], owner: SnapshotOwner): readonly Backup[] =>
-  ownFiles(files, owner)
+export const listClusterBackups = (files: readonly string[], owner: SnapshotOwner): readonly BackupFile[] =>
+  parseOwnSnapshotFiles(files, owner)
     .filter(({ kind }) => kind !== 'unfinished')
     .toSorted((one, other) => one.at - other.at);
 
 /** Whether the file looks like a snapshot but its name does not identify a cluster. */
-export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
-  const name = readSnapshotName(file);
+export function isUnattributedSnapshot(file: string, owner: SnapshotOwner): boolean {
+  const name = parseSnapshotName(file);
   if (name) return name.kind !== 'unfinished' && getSnapshotOwnership(name, owner) === 'unknown';
   return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
 /** Explains why a snapshot may be from another cluster, or returns null. `snapshotNodes` is empty if unknown. */
-export function explainForeignSnapshot(inSnapshot: readonly string[], nodes: readonly NodeRecord[]): string | null {
-  const own = nodes.flatMap((node) => getKubernetesName(node) ?? []).map(firstLabel);
-  const isUnknown = inSnapshot.length === 0 || own.length === 0;
-  if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;
-  return `This snapshot has no node of this cluster, but ${joinFirst(inSnapshot, 3)}: it is probably from another cluster.`;
+export function explainForeignSnapshot(snapshotNodes: readonly string[], nodes: readonly NodeRecord[]): string | null {
+  const own = nodes.flatMap((node) => getKubernetesName(node) ?? []).map(getShortHostname);
+  const isUnknown = snapshotNodes.length === 0 || own.length === 0;
+  if (isUnknown || snapshotNodes.some((name) => own.includes(getShortHostname(name)))) return null;
+  return `This snapshot has no node of this cluster, but ${joinFirst(snapshotNodes, 3)}: it is probably from another cluster.`;
 }
 
 export interface ChosenBackup {
@@ -54,15 +59,15 @@ export interface ChosenBackup {
  * @param unknown - the files for which `isUnattributedSnapshot` is true
  */
 export function chooseBackup(
-  own: readonly Backup[],
+  own: readonly BackupFile[],
   unknown: readonly Pick<DatedSnapshot, 'file' | 'at'>[],
   now: number,
 ): ChosenBackup | null {
-  const newest = inOrderOfAge(own, now).at(-1);
+  const newest = sortSnapshotsByAge(own, now).at(-1);
   if (!newest) return null;
   const { file, revision } = newest;
   const highest = own.reduce((best, one) => (one.revision > best.revision ? one : best));
-  const future = own.filter((one) => isInFuture(one, now)).map((one) => one.file);
+  const future = own.filter((one) => isDatedInFuture(one, now)).map((one) => one.file);
   const newer = unknown.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
   const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
   const sentences = [
@@ -85,9 +90,12 @@ export function chooseBackup(
  * Returns the snapshot saved before the wipes, if its revision is higher than `chosen` (null if unknown).
  * @param since - when the first control plane was wiped, in ms since the epoch
  */
-export function newerBackup(all: readonly Backup[], chosen: number | null, since: number): Backup | null {
+export function findNewerBackup(all: readonly BackupFile[], chosen: number | null, since: number): BackupFile | null {
   const saved = all.filter(({ at }) => at > since - dayMs);
-  const best = saved.reduce<Backup | null>((one, next) => (next.revision > (one?.revision ?? 0) ? next : one), null);
+  const best = saved.reduce<BackupFile | null>(
+    (one, next) => (next.revision > (one?.revision ?? 0) ? next : one),
+    null,
+  );
   return best !== null && best.revision > (chosen ?? 0) ? best : null;
 }
 
@@ -95,8 +103,10 @@ export function newerBackup(all: readonly Backup[], chosen: number | null, since
  * Lists the pre-wipe snapshots that can be deleted once a restore has finished. Those within a day of the last one
  * stay, as does any with a higher revision, because the restore took longer or etcd went back and lacks its data.
  */
-export function supersededSaves(all: readonly Backup[], now: number): readonly string[] {
-  const saves = all.filter((one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isInFuture(one, now));
+export function listSupersededSaves(all: readonly BackupFile[], now: number): readonly string[] {
+  const saves = all.filter(
+    (one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isDatedInFuture(one, now),
+  );
   const since = Math.max(...saves.map(({ at }) => at)) - dayMs;
   const highest = Math.max(...saves.filter(({ at }) => at > since).map(({ revision }) => revision));
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
@@ -105,13 +115,17 @@ export function supersededSaves(all: readonly Backup[], now: number): readonly s
 const maxSnapshotDurationMs = 60 * 60_000;
 
 /** Lists the unfinished files left behind by snapshot jobs that were killed. */
-export const abandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
-  ownFiles(files, owner)
+export const listAbandonedSnapshots = (
+  files: readonly string[],
+  owner: SnapshotOwner,
+  now: number,
+): readonly string[] =>
+  parseOwnSnapshotFiles(files, owner)
     .filter(({ kind, at }) => kind === 'unfinished' && at < now - maxSnapshotDurationMs)
     .map(({ file }) => file);
 
 /** Once more than half of the voters report their position, the one furthest ahead has all the data. */
-export function hasWholeCopy(members: readonly MemberView[]): boolean {
+export function hasUpToDateMember(members: readonly EtcdMemberView[]): boolean {
   const voters = members.filter(({ id, role }) => id !== null && role !== 'learner');
   return voters.filter(({ lag }) => lag !== null).length > voters.length / 2;
 }
@@ -121,14 +135,17 @@ export function hasWholeCopy(members: readonly MemberView[]): boolean {
  * voter can still save what it has. Learners are excluded because they may lag far behind.
  * @param configured - the talosconfig's addresses, used if its role may take snapshots but not list the members
  */
-export function snapshotSources(members: readonly MemberView[], configured: readonly string[]): readonly string[] {
-  const rank = ({ standing, silentSince, lag }: MemberView): number => {
+export function rankSnapshotSources(
+  members: readonly EtcdMemberView[],
+  configured: readonly string[],
+): readonly string[] {
+  const rank = ({ standing, silentSince, lag }: EtcdMemberView): number => {
     if (standing === 'healthy') return 0;
     if (silentSince !== null) return 3;
     return lag === null ? 2 : 1;
   };
   const voters = members.filter(({ role }) => role !== 'learner');
-  const inStep = voters.filter(({ lag }) => (lag ?? 0) <= inStepEntries);
+  const inStep = voters.filter(({ lag }) => (lag ?? 0) <= maxRaftLagEntries);
   const inOrder = [pickMemberToQuery(inStep, undefined), ...voters.toSorted((a, b) => rank(a) - rank(b))];
   const known = [...new Set(inOrder.flatMap((member) => member?.address ?? []))];
   return known.length === 0 ? configured : known;

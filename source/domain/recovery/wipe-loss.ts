@@ -1,35 +1,37 @@
-import { bytesText } from '../bytes.ts';
+import { formatBytes } from '../bytes.ts';
 import type { VolumeStatus } from '../disks.ts';
-import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
-import { bootFindings } from '../preflight/pending.ts';
-import type { Usage } from '../tabs/files.ts';
-import { getControlPlaneDetails, isApartOn } from './planes.ts';
-import type { RestoreMemory, RestoreObservation } from './restore-state.ts';
+import { joinNodeNames, type NodeRecord, nodeName } from '../node.ts';
+import { checkPendingConfig } from '../preflight/pending.ts';
+import type { DiskUsageTree } from '../tabs/files.ts';
+import { getControlPlaneDetails, hasDedicatedEtcdVolume } from './planes.ts';
+import type { RestoreObservation, RestoreProgress } from './restore-state.ts';
 
 /** Talos and Kubernetes recreate these folders. */
-const ownFolders = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
+const systemFolderPattern = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
 
 const minReportedBytes = 1_000_000;
 
 /**
- * Lists what else a wipe of EPHEMERAL deletes, largest first, e.g. "/var/lib/longhorn (80 GB)". `Usage` covers /var,
+ * Lists what else a wipe of EPHEMERAL deletes, largest first, e.g. "/var/lib/longhorn (80 GB)". `DiskUsageTree` covers /var,
  * where user volumes are mounted too, but those on their own partition are not wiped.
  */
-export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeStatus[]): readonly string[] {
+export function listFoldersLostInWipe({ folders }: DiskUsageTree, volumes: readonly VolumeStatus[]): readonly string[] {
   const apart = volumes.filter(({ type }) => type !== 'directory').map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
   return folders
-    .filter(({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !ownFolders.test(name) && !apart.includes(name))
+    .filter(
+      ({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !systemFolderPattern.test(name) && !apart.includes(name),
+    )
     .filter(({ bytes }) => bytes >= minReportedBytes)
     .toSorted((one, other) => other.bytes - one.bytes)
-    .map(({ name, bytes }) => `/var/${name} (${bytesText(bytes)})`);
+    .map(({ name, bytes }) => `/var/${name} (${formatBytes(bytes)})`);
 }
 
 /** From Talos 1.14 on, images can have a partition of their own. */
-const losesImages = (observation: RestoreObservation, node: NodeRecord): boolean =>
+const isImageStoreWiped = (observation: RestoreObservation, node: NodeRecord): boolean =>
   !getControlPlaneDetails(observation, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
 
-function imageWarning(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
-  const pulling = planes.filter((node) => losesImages(observation, node));
+function imagePullWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
+  const pulling = planes.filter((node) => isImageStoreWiped(observation, node));
   if (pulling.length === 0) return [];
   const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((one) => one !== null);
   return [
@@ -38,10 +40,10 @@ function imageWarning(observation: RestoreObservation, planes: readonly NodeReco
 }
 
 /** A wipe reboots the machine, and leaves the configuration on its disk. */
-function bootWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
+function pendingConfigWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   return planes
     .flatMap((node) =>
-      bootFindings(getControlPlaneDetails(observation, node).configuration, {
+      checkPendingConfig(getControlPlaneDetails(observation, node).configuration, {
         name: nodeName(node),
         address: node.address,
       }),
@@ -49,29 +51,29 @@ function bootWarnings(observation: RestoreObservation, planes: readonly NodeReco
     .map(({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`);
 }
 
-export function lossWarnings(
+export function describeWipeLosses(
   observation: RestoreObservation,
-  { measured }: Pick<RestoreMemory, 'measured'>,
+  { measured }: Pick<RestoreProgress, 'measured'>,
   planes: readonly NodeRecord[],
 ): readonly string[] {
-  const apart = planes.filter((node) => isApartOn(observation, node));
+  const apart = planes.filter((node) => hasDedicatedEtcdVolume(observation, node));
   const shared = planes.filter((node) => !apart.includes(node));
-  const ofApart =
+  const partitionWarnings =
     apart.length === 0
       ? []
-      : [`Only the ETCD partition is wiped on ${nodeNames(apart)}. Local volumes and images stay.`];
-  const ofBoot = bootWarnings(observation, planes);
-  if (shared.length === 0) return [...ofApart, ...ofBoot];
+      : [`Only the ETCD partition is wiped on ${joinNodeNames(apart)}. Local volumes and images stay.`];
+  const rebootWarnings = pendingConfigWarnings(observation, planes);
+  if (shared.length === 0) return [...partitionWarnings, ...rebootWarnings];
   const losses = shared.flatMap((node) => {
     const others = measured.get(node.address);
     if (!others) return [`What else ${nodeName(node)} loses is unknown, because its disk usage could not be read.`];
     return others.length === 0 ? [] : [`${nodeName(node)} also loses ${others.join(', ')}.`];
   });
   return [
-    ...ofApart,
-    `The restore wipes all of EPHEMERAL on ${nodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
+    ...partitionWarnings,
+    `The restore wipes all of EPHEMERAL on ${joinNodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
     ...losses,
-    ...imageWarning(observation, shared),
-    ...ofBoot,
+    ...imagePullWarnings(observation, shared),
+    ...rebootWarnings,
   ];
 }

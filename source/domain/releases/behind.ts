@@ -1,10 +1,10 @@
 import parse from 'semver/functions/parse.js';
-import { getMinorVersion, isVersion, minorDistance } from '../minors.ts';
-import { findLatestKubernetesPatch, isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
+import { getMinorDistance, getMinorVersion, isFullVersion } from '../minors.ts';
+import { findLatestKubernetesPatch, findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
 /** This compares a running version with the known releases. It says nothing about security. */
-export interface Behind {
+export interface VersionLag {
   readonly product: 'Talos' | 'Kubernetes';
   /** This is the running version, e.g. "v1.13.1". */
   readonly version: string;
@@ -27,47 +27,47 @@ export interface Behind {
 }
 
 /** A kubelet's image tag may have a variant suffix after the version. */
-const versionInTag = (tag: string | null): string => tag?.replace(/-(?:fat|slim)$/, '') ?? '';
+const stripTagVariant = (tag: string | null): string => tag?.replace(/-(?:fat|slim)$/, '') ?? '';
 
 /** A list has a date but no time, so in effect this is one to two days. */
-const recentFor = 2 * 86_400_000;
+const maxFreshListAgeMs = 2 * 86_400_000;
 
-function aboutList({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number) {
-  const isAtLeast = source === undefined || now - Date.parse(date) > recentFor;
+function getListMetadata({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number) {
+  const isAtLeast = source === undefined || now - Date.parse(date) > maxFreshListAgeMs;
   return { isAtLeast, listDate: date, listSource: source ?? null };
 }
 
 /** Talos and Kubernetes both number their patches without gaps. */
-function patchesAfter(version: string, latest: string | null): readonly string[] {
+function listNewerPatches(version: string, latest: string | null): readonly string[] {
   const length = latest === null ? 0 : (parse(latest)?.patch ?? 0) + 1;
   const all = Array.from({ length }, (_, patch) => `v${getMinorVersion(version)}.${patch}`);
   return all.filter((one) => compareVersions(one, version) > 0);
 }
 
-const minorsUpTo = (minor: string, newest: string | null): number =>
-  minorDistance(minor, getMinorVersion(newest ?? '') ?? '');
+const countNewerMinors = (minor: string, newest: string | null): number =>
+  getMinorDistance(minor, getMinorVersion(newest ?? '') ?? '');
 
 /** Returns null for an invalid version. Community support of a Talos minor ends when the next one is released. */
-export function talosBehind(version: string | null, table: ReleaseTable, now: number): Behind | null {
+export function getTalosVersionLag(version: string | null, table: ReleaseTable, now: number): VersionLag | null {
   const minor = getMinorVersion(version ?? '');
   if (version === null || minor === null) return null;
-  const latest = latestStable(table, minor);
-  const newest = table.releases.flatMap((one) => latestStable(table, one.minor) ?? []).at(-1) ?? null;
+  const latest = findLatestStablePatch(table, minor);
+  const newest = table.releases.flatMap((one) => findLatestStablePatch(table, one.minor) ?? []).at(-1) ?? null;
   return {
     ...{ product: 'Talos', version, minor, latest, newest },
-    patches: patchesAfter(version, latest).filter((one) => !isWithdrawn(table, one)).length,
+    patches: listNewerPatches(version, latest).filter((one) => !isWithdrawn(table, one)).length,
     isWithdrawn: isWithdrawn(table, version),
-    isUnsupported: minorsUpTo(minor, newest) > 0,
-    ...aboutList(table, now),
+    isUnsupported: countNewerMinors(minor, newest) > 0,
+    ...getListMetadata(table, now),
   };
 }
 
 /** Kubernetes supports a minor for 14 months and releases one every four months. */
-const minorsUntilEnd = 4;
+const minorsUntilEndOfLife = 4;
 
 /** `tag` is a Kubernetes version or the tag of a kubelet image. */
-export function kubernetesBehind(tag: string | null, table: ReleaseTable, now: number): Behind | null {
-  const version = versionInTag(tag);
+export function getKubernetesVersionLag(tag: string | null, table: ReleaseTable, now: number): VersionLag | null {
+  const version = stripTagVariant(tag);
   const minor = getMinorVersion(version);
   if (minor === null) return null;
   const { releases } = table.kubernetes;
@@ -77,42 +77,42 @@ export function kubernetesBehind(tag: string | null, table: ReleaseTable, now: n
   const today = new Date(now).toISOString().slice(0, 10);
   return {
     ...{ product: 'Kubernetes', version, minor, latest, newest },
-    patches: patchesAfter(version, latest).length,
+    patches: listNewerPatches(version, latest).length,
     isWithdrawn: false,
-    isUnsupported: endOfLife === null ? minorsUpTo(minor, newest) >= minorsUntilEnd : endOfLife < today,
-    ...aboutList(table.kubernetes, now),
+    isUnsupported: endOfLife === null ? countNewerMinors(minor, newest) >= minorsUntilEndOfLife : endOfLife < today,
+    ...getListMetadata(table.kubernetes, now),
   };
 }
 
 /** Returns one entry per distinct running version, with Talos before Kubernetes and the oldest first. */
-export function clusterBehind(
+export function listClusterVersionLags(
   running: Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>,
   table: ReleaseTable,
   now: number,
-): readonly Behind[] {
+): readonly VersionLag[] {
   const distinct = (versions: readonly (string | null)[]): readonly string[] =>
-    [...new Set(versions.map(versionInTag))].filter(isVersion).sort(compareVersions);
+    [...new Set(versions.map(stripTagVariant))].filter(isFullVersion).sort(compareVersions);
   return [
-    ...distinct(running.talos).flatMap((one) => talosBehind(one, table, now) ?? []),
-    ...distinct(running.kubernetes).flatMap((one) => kubernetesBehind(one, table, now) ?? []),
+    ...distinct(running.talos).flatMap((one) => getTalosVersionLag(one, table, now) ?? []),
+    ...distinct(running.kubernetes).flatMap((one) => getKubernetesVersionLag(one, table, now) ?? []),
   ];
 }
 
 /** Returns e.g. "at least 13 patches behind", or null if no newer patch is known. */
-export function patchesBehindText({ patches, isAtLeast }: Behind): string | null {
+export function patchesBehindText({ patches, isAtLeast }: VersionLag): string | null {
   if (patches === 0) return null;
   return `${isAtLeast ? 'at least ' : ''}${patches} ${patches === 1 ? 'patch' : 'patches'} behind`;
 }
 
 /** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14; 1.13 is no longer supported". */
-export function behindText(behind: Behind): string {
-  const { product, version, minor, latest, isWithdrawn, isUnsupported } = behind;
-  const patches = patchesBehindText(behind);
+export function describeVersionLag(lag: VersionLag): string {
+  const { product, version, minor, latest, isWithdrawn, isUnsupported } = lag;
+  const patches = patchesBehindText(lag);
   const facts = [...(isWithdrawn ? ['was withdrawn'] : []), ...(patches ? [`is ${patches} ${latest}`] : [])];
   const support = isUnsupported ? `; ${minor} is no longer supported` : '';
   return `${product} ${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;
 }
 
 /** Returns e.g. "built-in list of 2026-12-21" or "list of 2026-12-26 from factory.talos.dev". */
-export const listDateText = ({ listDate, listSource }: Behind): string =>
+export const describeReleaseListDate = ({ listDate, listSource }: VersionLag): string =>
   listSource === null ? `built-in list of ${listDate}` : `list of ${listDate} from ${listSource}`;

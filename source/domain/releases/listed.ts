@@ -1,9 +1,9 @@
-import type { KubernetesReleases } from '../kubernetes-releases.ts';
-import { compareMinors, getMinorVersion, minorAfter, minorDistance } from '../minors.ts';
+import type { KubernetesReleaseList } from '../kubernetes-releases.ts';
+import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minors.ts';
 import { extendReleases, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
-export interface ListedReleases {
+export interface FetchedReleases {
   /** This is the host that returned the list, e.g. "factory.talos.dev". */
   readonly source: string;
   /** This is the date of the request, e.g. "2026-12-19". */
@@ -13,17 +13,17 @@ export interface ListedReleases {
 }
 
 /** The number of digits is limited because longer numbers cannot be compared. */
-const stable = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
+const stableVersionPattern = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
 
 /** The input is untrusted. Anything other than a list of versions gives an empty result. */
-export function stableVersionsIn(list: unknown): readonly string[] {
+export function extractStableVersions(list: unknown): readonly string[] {
   if (!Array.isArray(list)) return [];
-  return [...new Set(list.filter((one): one is string => typeof one === 'string' && stable.test(one)))];
+  return [...new Set(list.filter((one): one is string => typeof one === 'string' && stableVersionPattern.test(one)))];
 }
 
 /** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */
 export function listLatestPatches(list: unknown): readonly string[] {
-  const sorted = stableVersionsIn(list).toSorted(compareVersions);
+  const sorted = extractStableVersions(list).toSorted(compareVersions);
   return [...new Map(sorted.map((version) => [getMinorVersion(version), version])).values()];
 }
 
@@ -31,20 +31,20 @@ export function listLatestPatches(list: unknown): readonly string[] {
  * Returns null if the Image Factory's response is not a list of withdrawn versions. An older factory ignores the query
  * and lists its good versions again.
  */
-export function withdrawnIn(response: unknown, offered: readonly string[]): readonly string[] | null {
+export function parseWithdrawnVersions(response: unknown, offered: readonly string[]): readonly string[] | null {
   // Go writes an empty list as null.
   if (response === null) return [];
   if (!Array.isArray(response)) return null;
-  const [versions, good] = [stableVersionsIn(response), new Set(offered)];
+  const [versions, good] = [extractStableVersions(response), new Set(offered)];
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 
 /** Accepts only known minors and those that follow without a gap, so a "v9.9.9" cannot outdate every cluster. */
-function plausible(known: readonly { readonly minor: string }[], listed: readonly string[]) {
+function filterPlausiblePatches(known: readonly { readonly minor: string }[], fetched: readonly string[]) {
   const minors = new Set(known.map(({ minor }) => minor));
-  return listLatestPatches(listed).flatMap((latest) => {
+  return listLatestPatches(fetched).flatMap((latest) => {
     const minor = getMinorVersion(latest) ?? '';
-    if (!minors.has(minor) && !minors.has(minorAfter(minor, -1) ?? '')) return [];
+    if (!minors.has(minor) && !minors.has(getNextMinor(minor, -1) ?? '')) return [];
     minors.add(minor);
     return [{ minor, latest }];
   });
@@ -54,23 +54,26 @@ function plausible(known: readonly { readonly minor: string }[], listed: readonl
  * For a new minor, only the latest patch is added; its Kubernetes range is never guessed. A list that is older than the
  * table is ignored.
  */
-export function withListed(table: ReleaseTable, listed: ListedReleases | null): ReleaseTable {
-  if (listed === null || listed.date < table.date) return table;
-  const newer = plausible(table.releases, listed.latest);
-  return { ...extendReleases(table, newer), date: listed.date, source: listed.source };
+export function withFetchedTalosReleases(table: ReleaseTable, fetched: FetchedReleases | null): ReleaseTable {
+  if (fetched === null || fetched.date < table.date) return table;
+  const newer = filterPlausiblePatches(table.releases, fetched.latest);
+  return { ...extendReleases(table, newer), date: fetched.date, source: fetched.source };
 }
 
 /** A list that is older than the known one is ignored. The end of life of a new minor is unknown. */
-export function withListedKubernetes(known: KubernetesReleases, listed: ListedReleases | null): KubernetesReleases {
-  if (listed === null || listed.date < known.date) return known;
+export function withFetchedKubeReleases(
+  known: KubernetesReleaseList,
+  fetched: FetchedReleases | null,
+): KubernetesReleaseList {
+  if (fetched === null || fetched.date < known.date) return known;
   const byMinor = new Map(known.releases.map((release) => [release.minor, release]));
-  for (const newer of plausible(known.releases, listed.latest)) {
+  for (const newer of filterPlausiblePatches(known.releases, fetched.latest)) {
     const old = byMinor.get(newer.minor);
     if (!old || compareVersions(newer.latest, old.latest) > 0)
       byMinor.set(newer.minor, { endOfLife: null, ...old, ...newer });
   }
   const releases = [...byMinor.values()].sort((a, b) => compareMinors(a.minor, b.minor));
-  return { date: listed.date, source: listed.source, releases };
+  return { date: fetched.date, source: fetched.source, releases };
 }
 
 /** This covers five years of Kubernetes releases. */
@@ -80,9 +83,9 @@ const maxMinorsToFetch = 15;
  * Lists the Kubernetes minors that may have newer patches. They do not depend on the cluster, so requesting them
  * reveals nothing about it. Returns null if `newest`, the newest stable version, is not plausible.
  */
-export function listMinorsToFetch({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
+export function listMinorsToFetch({ date, releases }: KubernetesReleaseList, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);
-  const count = minorDistance(first?.minor ?? '', getMinorVersion(newest) ?? '') + 1;
+  const count = getMinorDistance(first?.minor ?? '', getMinorVersion(newest) ?? '') + 1;
   if (!first || !(count > 0 && count <= maxMinorsToFetch)) return null;
-  return Array.from({ length: count }, (_, index) => minorAfter(first.minor, index) ?? first.minor);
+  return Array.from({ length: count }, (_, index) => getNextMinor(first.minor, index) ?? first.minor);
 }

@@ -1,38 +1,38 @@
-import { type Behind, behindText, listDateText } from './behind.ts';
+import { describeReleaseListDate, describeVersionLag, type VersionLag } from './behind.ts';
 
 /** These are also the names that `doctor.muted` accepts. */
-export const releaseFacts = ['withdrawn', 'unsupported', 'behind'] as const;
+export const releaseNoticeKinds = ['withdrawn', 'unsupported', 'behind'] as const;
 
-type ReleaseFact = (typeof releaseFacts)[number];
+type ReleaseNoticeKind = (typeof releaseNoticeKinds)[number];
 
 /** A notice is only informative. It affects neither the health status nor any exit code. */
-export interface ReleaseNotice extends Behind {
+export interface ReleaseNotice extends VersionLag {
   /** These kinds apply and are not muted, most important first. If there are none, the notice is hidden. */
-  readonly notices: readonly ReleaseFact[];
+  readonly notices: readonly ReleaseNoticeKind[];
   /** These kinds apply but are muted. */
-  readonly muted: readonly ReleaseFact[];
+  readonly muted: readonly ReleaseNoticeKind[];
   readonly text: string;
 }
 
-export function buildReleaseNotice(behind: Behind, muted: readonly string[]): ReleaseNotice {
+export function buildReleaseNotice(behind: VersionLag, muted: readonly string[]): ReleaseNotice {
   const applies = {
     withdrawn: behind.isWithdrawn,
     unsupported: behind.isUnsupported,
     behind: behind.patches > 0,
   };
-  const facts = releaseFacts.filter((fact) => applies[fact]);
+  const facts = releaseNoticeKinds.filter((fact) => applies[fact]);
   return {
     ...behind,
     notices: facts.filter((fact) => !muted.includes(fact)),
     muted: facts.filter((fact) => muted.includes(fact)),
-    text: `${behindText(behind)} (${listDateText(behind)})`,
+    text: `${describeVersionLag(behind)} (${describeReleaseListDate(behind)})`,
   };
 }
 
-export const isDue = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
+export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
 /** Returns the texts that may follow the version, longest first, from "withdrawn ↑ v1.13.14" down to "↑". */
-export function releaseMarks({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
+export function releaseBadgeVariants({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];
   // No patch makes an unsupported minor supported again.

@@ -1,6 +1,6 @@
-import { partNames } from '../upgrade-k8s/images.ts';
+import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { joinFirst } from '../words.ts';
-import { upgradeIn } from './turn.ts';
+import { getKubeUpgrade } from './turn.ts';
 import type { RunTask } from './types.ts';
 
 const maxListedPaths = 3;
@@ -9,10 +9,10 @@ const maxListedPaths = 3;
  * Lists the changed paths, e.g. "machine.sysctls", for the audit log, as the command does not show them. Values are
  * never included because they can be secrets.
  */
-export function summaryOfChange(task: RunTask, places: readonly string[]): string | undefined {
+export function summarizeConfigChange(task: RunTask, paths: readonly string[]): string | undefined {
   if (task.kind !== 'apply') return undefined;
-  const { part, to } = upgradeIn(task) ?? {};
-  if (part) return `${partNames[part]} to ${to}`;
-  if (places.length === 0) return undefined;
-  return `changed ${joinFirst(places, maxListedPaths)}`;
+  const { part, to } = getKubeUpgrade(task) ?? {};
+  if (part) return `${kubernetesPartLabels[part]} to ${to}`;
+  if (paths.length === 0) return undefined;
+  return `changed ${joinFirst(paths, maxListedPaths)}`;
 }

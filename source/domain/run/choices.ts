@@ -1,43 +1,43 @@
-import { isDrainedFor } from '../upgrade-k8s/images.ts';
+import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { isLeftCordoned } from './health.ts';
-import { isApplied, isKeptBack } from './kinds/apply.ts';
-import type { Turn } from './kinds/kind.ts';
-import { kinds } from './kinds.ts';
-import { cordonsLeft } from './left-running.ts';
+import { isAppliedExternally, isTrialHeldByPods } from './kinds/apply.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { stepDefinitionByKind } from './kinds.ts';
+import { getLeftoverCordons } from './left-running.ts';
 import {
   getCurrentStep,
-  halt,
+  getKubeUpgrade,
+  getTaskAt,
+  haltRun,
   isAwaitingStorage,
   isInFinalCheck,
-  needsWholeData,
-  stay,
-  taskAt,
-  upgradeIn,
-  watchAgain,
-  withOwn,
-  withStorage,
+  resumeWatchingNode,
+  shouldAwaitStorage,
+  withNodeState,
+  withoutEffects,
+  withStorageWait,
 } from './turn.ts';
 import type {
-  Advance,
-  Before,
-  Choice,
-  Condition,
-  NodeState,
+  NodeBeforeStep,
+  NodeCondition,
   PendingConfirmation,
   RunEffect,
   RunEventOfType,
-  RunNode,
+  RunNodeState,
   RunPlan,
+  RunPlanNode,
   RunState,
-  Step,
+  RunTransition,
+  RunUserChoice,
+  StepAttempt,
 } from './types.ts';
 
 /** Returns the choices that make sense now, in display order. Any other choice is ignored. */
-export function listAvailableChoices(state: RunState): readonly Choice[] {
+export function listAvailableChoices(state: RunState): readonly RunUserChoice[] {
   const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return [];
   if (isInFinalCheck(state) && state.finalProblems?.length) return ['stop waiting', 'abort'];
-  if (state.phase === 'failed') return choicesOfFailure(state, turn);
+  if (state.phase === 'failed') return listFailureChoices(state, turn);
   if (state.phase === 'working') return [state.step?.end === null ? 'end talosctl' : 'stop waiting', 'abort'];
   if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
   if (state.action === 'keep') return ['revert', 'abort'];
@@ -47,7 +47,7 @@ export function listAvailableChoices(state: RunState): readonly Choice[] {
 }
 
 /** A step may only be started again if nothing is in progress. */
-const conditionsToRetry: readonly Condition[] = [
+const retryableConditions: readonly NodeCondition[] = [
   'untouched',
   'installed, not rebooted',
   'perhaps installed',
@@ -60,7 +60,7 @@ const conditionsToRetry: readonly Condition[] = [
 ];
 
 /** In these conditions, checking the node again would give the same result. */
-const settled: readonly Condition[] = [
+const stableConditions: readonly NodeCondition[] = [
   'untouched',
   'rolled back',
   'not as planned',
@@ -69,40 +69,45 @@ const settled: readonly Condition[] = [
   'on trial, without an end',
 ];
 
-const conditionsToReboot: readonly Condition[] = ['installed, not rebooted', 'staged', 'on trial, without an end'];
+const conditionsOfferingReboot: readonly NodeCondition[] = [
+  'installed, not rebooted',
+  'staged',
+  'on trial, without an end',
+];
 
-const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned', 'rolled back'];
+const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not as planned', 'rolled back'];
 
-function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
+function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
   const { condition, needsReboot } = turn.own;
-  const { wanted, canRetry: mayRetry, canRollBack: mayRollBack } = kinds[turn.task.kind];
+  const { wanted, canRetry, canRollBack } = stepDefinitionByKind[turn.task.kind];
   // If the node reached its target late, checking it once more is enough.
-  const isThere = condition === wanted;
-  const isCordonLeft = state.step !== null && isCordonOurs(turn.own);
+  const isAtTarget = condition === wanted;
+  const isCordonLeft = state.step !== null && isCordonedByRun(turn.own);
   // A leftover cordon is worth checking again, because somebody else may remove it.
-  const isOpen = isThere || !settled.includes(condition) || (condition === 'untouched' && isCordonLeft);
+  const canStillChange =
+    isAtTarget || !stableConditions.includes(condition) || (condition === 'untouched' && isCordonLeft);
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
-  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isKeptBack(turn);
-  const offers: readonly (readonly [Choice, boolean])[] = [
-    ['retry', conditionsToRetry.includes(condition) && !isThere && mayRetry?.(turn) !== false],
-    ['watch', state.step !== null && isOpen],
+  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialHeldByPods(turn);
+  const offers: readonly (readonly [RunUserChoice, boolean])[] = [
+    ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
+    ['watch', state.step !== null && canStillChange],
     ['override', state.failedDrain !== undefined],
-    ['keep', isOnTrial || isApplied(turn)],
-    ['reboot', conditionsToReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
+    ['keep', isOnTrial || isAppliedExternally(turn)],
+    ['reboot', conditionsOfferingReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
     ['uncordon', isCordonLeft],
-    ['rollback', conditionsToRollBack.includes(condition) && mayRollBack?.(state, turn) === true],
-    ['skip', condition !== 'on its way' && !isThere],
+    ['rollback', conditionsOfferingRollback.includes(condition) && canRollBack?.(state, turn) === true],
+    ['skip', condition !== 'on its way' && !isAtTarget],
     ['abort', true],
   ];
   return offers.filter(([, isOffered]) => isOffered).map(([choice]) => choice);
 }
 
-const isCordonOurs = ({ condition, before, seen }: NodeState): boolean =>
+const isCordonedByRun = ({ condition, before, seen }: RunNodeState): boolean =>
   condition === 'left cordoned' || isLeftCordoned(before, seen);
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
 export function getConfirmationWord(
-  { confirmation, role, name }: RunNode,
+  { confirmation, role, name }: RunPlanNode,
   { clusterName }: Pick<RunPlan, 'clusterName'>,
 ): string {
   if (confirmation === 'cluster') return clusterName;
@@ -110,15 +115,15 @@ export function getConfirmationWord(
 }
 
 /** Asks the user to confirm the step, unless the check found a blocker. */
-export function checked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): Advance {
+export function handleChecked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): RunTransition {
   const turn = getCurrentStep(state);
   // The trial continues and ends by itself, so the node is checked again until then.
-  if (state.action === 'keep' && blocked.length > 0) return watchAgain(state, blocked);
-  if (!turn || blocked.length > 0) return halt(state, blocked);
+  if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
+  if (!turn || blocked.length > 0) return haltRun(state, blocked);
   const { node } = turn;
-  if (!found) return halt(state, [`${node.name} could not be checked, or there is no command for it`]);
+  if (!found) return haltRun(state, [`${node.name} could not be checked, or there is no command for it`]);
   const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return halt(state, [reason]);
+  if (reason !== null) return haltRun(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
   const asked: PendingConfirmation = {
@@ -129,75 +134,81 @@ export function checked(state: RunState, { blocked, found }: RunEventOfType<'che
 }
 
 /** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
-function getOriginalNodeState(state: RunState, turn: Turn, { before }: PendingConfirmation): Partial<Before> {
+function getOriginalNodeState(
+  state: RunState,
+  turn: CurrentStep,
+  { before }: PendingConfirmation,
+): Partial<NodeBeforeStep> {
   const { node, own } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
   const replacement = configuration && { configuration };
-  if (own.before && (own.starts > 0 || isDrainedFor(upgradeIn(turn.task)))) {
+  if (own.before && (own.starts > 0 || shouldDrainForStep(getKubeUpgrade(turn.task)))) {
     const { cordoned, memberId } = own.before;
     return { cordoned, memberId, ...replacement };
   }
-  return { ...(cordonsLeft(state).get(node.address) && { cordoned: false }), ...replacement };
+  return { ...(getLeftoverCordons(state).get(node.address) && { cordoned: false }), ...replacement };
 }
 
 /** Explains why the step cannot be confirmed although no check blocks it, or returns null. */
-function findConfirmationBlocker({ action }: RunState, node: RunNode, found: PendingConfirmation): string | null {
+function findConfirmationBlocker({ action }: RunState, node: RunPlanNode, found: PendingConfirmation): string | null {
   const { name, address, toVersion } = node;
   if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
-  const isThere = action !== 'rollback' && isDone(node, found.before);
-  return isThere ? `${name} already runs ${toVersion}` : null;
+  const isAtTarget = action !== 'rollback' && isAlreadyAtTarget(node, found.before);
+  return isAtTarget ? `${name} already runs ${toVersion}` : null;
 }
 
 /** It does not matter who upgraded the node. If only the image changes, the version proves nothing. */
-function isDone(node: RunNode, before: Before): boolean {
+function isAlreadyAtTarget(node: RunPlanNode, before: NodeBeforeStep): boolean {
   const isSameImage = node.schematic === null || before.schematic === node.schematic;
   return node.fromVersion !== node.toVersion && before.version === node.toVersion && isSameImage;
 }
 
 /** The previous step's confirmation also covers a step that does the same thing to the next node. */
-function isCovered(plan: RunPlan, at: number): boolean {
-  const [before, upgrade] = [at - 1, at].map((index) => upgradeIn(taskAt(plan, index)));
+function isCoveredByPreviousStep(plan: RunPlan, at: number): boolean {
+  const [before, upgrade] = [at - 1, at].map((index) => getKubeUpgrade(getTaskAt(plan, index)));
   if (at === 0 || !upgrade?.part || before?.part !== upgrade.part) return false;
   const areWorkers = [plan.nodes[at - 1], plan.nodes[at]].every((node) => node?.role === 'worker');
   return upgrade.part !== 'kubelet' || (upgrade.workersInRow === true && areWorkers);
 }
 
 /** Returns the names of the nodes that follow the current one without another prompt, as long as all goes well. */
-export function rowAfter({ plan, at }: RunState): readonly string[] {
+export function listAutoConfirmedNodes({ plan, at }: RunState): readonly string[] {
   const after = plan.nodes.slice(at + 1);
-  const end = after.findIndex((_, index) => !isCovered(plan, at + 1 + index));
+  const end = after.findIndex((_, index) => !isCoveredByPreviousStep(plan, at + 1 + index));
   return (end === -1 ? after : after.slice(0, end)).map(({ name }) => name);
 }
 
-const isInRow = ({ plan, nodes, at }: RunState): boolean => isCovered(plan, at) && nodes[at - 1]?.state === 'done';
+const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
+  isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
 
 /**
  * Confirms a Kubernetes upgrade step automatically unless it has new warnings. A healthy trial is kept, and a control
  * plane component (or, optionally, the workers' kubelet) is confirmed only on its first node.
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
-export function getAutoConfirmation(state: RunState, isPresent: boolean): RunEventOfType<'confirmed'> | null {
+export function getAutoConfirmation(state: RunState, isUserPresent: boolean): RunEventOfType<'confirmed'> | null {
   const { plan, phase, action, asked, ticket } = state;
   const turn = getCurrentStep(state);
-  const upgrade = turn && upgradeIn(turn.task);
+  const upgrade = turn && getKubeUpgrade(turn.task);
   if (phase !== 'confirming' || !turn || !upgrade?.part || !asked) return null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
   if (asked.warnings.some((warning) => !state.accepted?.includes(warning))) return null;
-  const isNext = isPresent && action === 'apply' && turn.own.starts === 0 && isInRow(state);
+  const isNext = isUserPresent && action === 'apply' && turn.own.starts === 0 && canReuseConfirmation(state);
   if (action !== 'keep' && !isNext) return null;
   return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
 }
 
 /** From here on, the step may have been started. A run that finds this in its journal must not start it again. */
-export function confirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): Advance {
+export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): RunTransition {
   const turn = getCurrentStep(state);
-  if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan)) return stay(state);
+  if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan))
+    return withoutEffects(state);
   const { node, own } = turn;
   const ticket = state.ticket + 1;
   const { action } = state;
   const { before, command } = state.asked;
-  const step: Step = {
+  const step: StepAttempt = {
     ticket,
     action,
     command,
@@ -207,7 +218,7 @@ export function confirmed(state: RunState, { typed }: RunEventOfType<'confirmed'
     isSequenceDone: false,
     prior: { step: state.step, node: own },
   };
-  const next = withOwn(needsWholeData(state) ? withStorage(state, { wasNodeDown: true }) : state, {
+  const next = withNodeState(shouldAwaitStorage(state) ? withStorageWait(state, { wasNodeDown: true }) : state, {
     state: 'working',
     starts: own.starts + 1,
     confirmations: own.confirmations + 1,

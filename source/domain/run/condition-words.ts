@@ -1,8 +1,8 @@
-import { otherDefault } from './health.ts';
+import { getOtherBootVersion } from './health.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
-import { actions, kinds } from './kinds.ts';
-import { taskAt } from './turn.ts';
-import type { Condition, RunNode, RunState, RunTask } from './types.ts';
+import { infoByAction, stepDefinitionByKind } from './kinds.ts';
+import { getTaskAt } from './turn.ts';
+import type { NodeCondition, RunPlanNode, RunState, RunTask } from './types.ts';
 
 export interface ConditionText {
   readonly heading: string;
@@ -18,25 +18,25 @@ interface ConditionContext extends Partial<ConditionHistory> {
   readonly isPostCheckPassed?: boolean;
 }
 
-const labels: Partial<Readonly<Record<Condition, string>>> = {
+const conditionLabels: Partial<Readonly<Record<NodeCondition, string>>> = {
   'on its way': 'in progress',
   'does not answer': 'not responding',
   'not well': 'degraded',
 };
 
 /** Run journals store the condition values, so they cannot be renamed. Some get a different display label. */
-export const conditionLabel = (condition: Condition): string => labels[condition] ?? condition;
+export const getConditionLabel = (condition: NodeCondition): string => conditionLabels[condition] ?? condition;
 
 /** `noun` names the task, e.g. "reboot". */
-type ConditionDescriber = (node: RunNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
+type ConditionDescriber = (node: RunPlanNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
 
 /** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
-function rolledBack(
-  { fromVersion, toVersion }: RunNode,
+function describeRolledBack(
+  { fromVersion, toVersion }: RunPlanNode,
   { action, installed, seen }: ConditionHistory,
 ): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
-  if (otherDefault(seen) !== null) {
+  if (getOtherBootVersion(seen) !== null) {
     return [
       `Back on ${fromVersion} for this boot only: ${toVersion} did not boot, but is still the default.`,
       `The next reboot or power cut starts ${toVersion} again. Roll back to make ${fromVersion} the default.`,
@@ -56,7 +56,7 @@ function rolledBack(
 }
 
 /** These are the default texts. A kind of step can override them. */
-const says: Readonly<Record<Condition, ConditionDescriber>> = {
+const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> = {
   untouched: ({ fromVersion }, _course, noun) => [
     `Untouched: runs ${fromVersion} as before.`,
     `It has not rebooted: the ${noun} did not take place.`,
@@ -73,12 +73,12 @@ const says: Readonly<Record<Condition, ConditionDescriber>> = {
     'Left cordoned: Kubernetes schedules no new pods on it.',
     'It was not cordoned before; everything else is as planned.',
   ],
-  'on its way': (_node, { action }) => [`In progress: the ${actions[action].noun} is not finished yet.`],
+  'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
   'does not answer': () => [
     'Not responding.',
     'What runs on it is unknown. It may still be booting; if not, check its console.',
   ],
-  'rolled back': rolledBack,
+  'rolled back': describeRolledBack,
   'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
   'not well': () => ['Degraded: it responds, but something on it is wrong.'],
   upgraded: ({ toVersion }) => [`Upgraded to ${toVersion}, and verified.`],
@@ -99,11 +99,16 @@ const says: Readonly<Record<Condition, ConditionDescriber>> = {
 };
 
 /** In these conditions, talosctl's "post check passed" is wrong. */
-const conditionsRefutingSuccess: readonly Condition[] = ['rolled back', 'not as planned', 'not well', 'left cordoned'];
+const conditionsRefutingSuccess: readonly NodeCondition[] = [
+  'rolled back',
+  'not as planned',
+  'not well',
+  'left cordoned',
+];
 
 export function describeCondition(
-  condition: Condition,
-  node: RunNode,
+  condition: NodeCondition,
+  node: RunPlanNode,
   {
     action = 'upgrade',
     task = 'upgrade',
@@ -112,11 +117,12 @@ export function describeCondition(
     seen = null,
   }: ConditionContext = {},
 ): ConditionText {
-  const describe: ConditionDescriber = kinds[task].wording?.[condition] ?? says[condition];
-  const [heading, ...sentences] = describe(node, { action, installed, seen }, actions[task].noun);
-  const isFalse =
+  const describe: ConditionDescriber =
+    stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
+  const [heading, ...sentences] = describe(node, { action, installed, seen }, infoByAction[task].noun);
+  const isFalseSuccess =
     isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
-  const correction = isFalse ? ['talosctl reported success, which is wrong.'] : [];
+  const correction = isFalseSuccess ? ['talosctl reported success, which is wrong.'] : [];
   return { heading, explanation: [...sentences, ...correction].join(' ') };
 }
 
@@ -126,7 +132,7 @@ export function describeStepCondition(
   at: number,
   isPostCheckPassed = false,
 ): ConditionText {
-  const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
+  const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], getTaskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};
   return describeCondition(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });

@@ -1,13 +1,17 @@
-import { type Loaded, lastValue } from '../loaded.ts';
-import { getBootMarker, type KubernetesNode, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { getTalosVersion, memberOn } from '../node-facts.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
+import { failureThreshold, getBootMarker, type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
+import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { Survey } from '../preflight/survey.ts';
-import type { Before } from './types.ts';
+import type { PlanSurvey } from '../preflight/survey.ts';
+import type { NodeBeforeStep } from './types.ts';
 
 /** Returns null if the node's version is unknown. `bootId` has just been read, and is null if that failed. */
-export function captureStateBeforeStep(input: PlanInput, node: NodeRecord, bootId: string | null): Before | null {
+export function captureStateBeforeStep(
+  input: PlanInput,
+  node: NodeRecord,
+  bootId: string | null,
+): NodeBeforeStep | null {
   const version = getTalosVersion(node);
   if (version === null) return null;
   const defaultVersion = getDefaultBootVersion(input.survey, node.address) ?? version;
@@ -16,9 +20,9 @@ export function captureStateBeforeStep(input: PlanInput, node: NodeRecord, bootI
     ...(defaultVersion !== version && { defaultVersion }),
     bootId,
     bootMarker: getBootMarker(node),
-    schematic: lastValue(node.facts.extensions)?.schematic ?? null,
+    schematic: getLastValue(node.facts.extensions)?.schematic ?? null,
     cordoned: getCordonState(input, node) ?? null,
-    memberId: memberOn(node, input.etcd),
+    memberId: findNodeMemberId(node, input.etcd),
   };
 }
 
@@ -27,9 +31,9 @@ export function getCordonState({ survey }: PlanInput, node: NodeRecord): boolean
   const { contact, facts } = node;
   const { kubernetes } = survey.cluster;
   const report = kubernetes.status === 'ok' ? kubernetes.value : null;
-  const name = lastValue(facts.kubernetes)?.name ?? nodeName(node);
+  const name = getLastValue(facts.kubernetes)?.name ?? nodeName(node);
   const listed = report?.nodes.find((one) => one.name === name)?.cordoned;
-  const isFresh = facts.kubernetes.status === 'ok' && contact.failures < triesUntilUnhealthy;
+  const isFresh = facts.kubernetes.status === 'ok' && contact.failures < failureThreshold;
   if (!isFresh) return listed;
   const own = facts.kubernetes.value;
   return own === null ? null : own.cordoned || listed === true;
@@ -43,7 +47,7 @@ export function withoutOwnCordons(input: PlanInput): PlanInput {
   const { ownCordons } = input.survey;
   if (ownCordons.length === 0) return input;
   const left = input.nodes.filter((node) => ownCordons.includes(node.address) && getCordonState(input, node) === true);
-  const kubernetes = left.reduce((report, node) => uncordonedReport(report, node), input.survey.cluster.kubernetes);
+  const kubernetes = left.reduce((report, node) => uncordonInReport(report, node), input.survey.cluster.kubernetes);
   return {
     ...input,
     nodes: input.nodes.map((node) => (left.includes(node) ? withoutCordon(node) : node)),
@@ -55,12 +59,12 @@ export function withoutOwnCordons(input: PlanInput): PlanInput {
   };
 }
 
-export function uncordonedReport(
-  kubernetes: Survey['cluster']['kubernetes'],
+export function uncordonInReport(
+  kubernetes: PlanSurvey['cluster']['kubernetes'],
   record: NodeRecord,
-): Survey['cluster']['kubernetes'] {
-  const name = lastValue(record.facts.kubernetes)?.name ?? nodeName(record);
-  return mapped(kubernetes, (report) => ({
+): PlanSurvey['cluster']['kubernetes'] {
+  const name = getLastValue(record.facts.kubernetes)?.name ?? nodeName(record);
+  return mapLoaded(kubernetes, (report) => ({
     ...report,
     nodes: report.nodes.map((one) => (one.name === name ? { ...one, cordoned: false } : one)),
   }));
@@ -68,9 +72,9 @@ export function uncordonedReport(
 
 export function withoutCordon(record: NodeRecord): NodeRecord {
   const strip = (node: KubernetesNode | null) => node && { ...node, cordoned: false };
-  return { ...record, facts: { ...record.facts, kubernetes: mapped(record.facts.kubernetes, strip) } };
+  return { ...record, facts: { ...record.facts, kubernetes: mapLoaded(record.facts.kubernetes, strip) } };
 }
 
-export function mapped<T>(loaded: Loaded<T>, change: (value: T) => T): Loaded<T> {
+export function mapLoaded<T>(loaded: Loaded<T>, change: (value: T) => T): Loaded<T> {
   return loaded.status === 'ok' || loaded.status === 'stale' ? { ...loaded, value: change(loaded.value) } : loaded;
 }

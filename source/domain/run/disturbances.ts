@@ -1,5 +1,5 @@
-import { type EtcdSummary, type MemberCondition, tooFewRead } from '../etcd.ts';
-import { getBootMarker, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
+import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../node.ts';
 import { isTransitionalStage } from '../on-the-way.ts';
 import { computeQuorum } from '../quorum.ts';
 
@@ -35,13 +35,13 @@ export function observeCluster(nodes: readonly NodeRecord[], etcd: EtcdSummary):
   return {
     nodes: Object.fromEntries(nodes.map((node) => [node.address, observeNode(node)])),
     voters: voters?.map((voter) => ({ address: voter.address, condition: getVoterCondition(voter) })) ?? null,
-    tooFewRead: tooFewRead(etcd),
+    tooFewRead: describeTooFewRead(etcd),
   };
 }
 
 function observeNode(node: NodeRecord): NodeObservation {
   const { contact, facts } = node;
-  const isSilent = contact.failures >= triesUntilUnhealthy;
+  const isSilent = contact.failures >= failureThreshold;
   const { machineStatus, kubernetes } = facts;
   return {
     name: nodeName(node),
@@ -54,7 +54,7 @@ function observeNode(node: NodeRecord): NodeObservation {
   };
 }
 
-function getVoterCondition({ healthy, problem }: MemberCondition): VoterObservation['condition'] {
+function getVoterCondition({ healthy, problem }: EtcdMemberCondition): VoterObservation['condition'] {
   if (healthy) return 'healthy';
   // During an election, healthy members briefly report these. The node that went down may have been the leader.
   if (problem === 'electing' || problem === 'lagging') return 'unsettled';
@@ -68,28 +68,28 @@ function getVoterCondition({ healthy, problem }: MemberCondition): VoterObservat
 export function listDisturbances(
   baseline: ClusterObservation,
   now: ClusterObservation,
-  atAddress: string | null,
+  activeAddress: string | null,
 ): readonly string[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
     const before = baseline.nodes[address];
-    const reason = before && address !== atAddress ? describeNodeDisturbance(before, node) : null;
+    const reason = before && address !== activeAddress ? describeNodeDisturbance(before, node) : null;
     return reason === null ? [] : [reason];
   });
-  const hadLostQuorum = hasLostQuorum(baseline.voters, atAddress);
-  const isQuorumNews = hasLostQuorum(now.voters, atAddress) && !hadLostQuorum;
-  const ofEtcd = isQuorumNews
-    ? [now.tooFewRead ?? quorumReason(now.voters ?? [])]
-    : lostMembers(baseline, now, atAddress);
-  return [...ofEtcd, ...nodes];
+  const hadLostQuorum = hasLostQuorum(baseline.voters, activeAddress);
+  const isQuorumNewlyLost = hasLostQuorum(now.voters, activeAddress) && !hadLostQuorum;
+  const etcdReasons = isQuorumNewlyLost
+    ? [now.tooFewRead ?? describeLostQuorum(now.voters ?? [])]
+    : describeLostMembers(baseline, now, activeAddress);
+  return [...etcdReasons, ...nodes];
 }
 
 /** This applies only between nodes. With one member lost, starting the next node would break quorum. */
-function lostMembers(
+function describeLostMembers(
   baseline: ClusterObservation,
   now: ClusterObservation,
-  atAddress: string | null,
+  activeAddress: string | null,
 ): readonly string[] {
-  if (atAddress !== null) return [];
+  if (activeAddress !== null) return [];
   // A node that is cut off may also block the responses of other members, so those are not counted as lost.
   const isAnyFailing = Object.values(now.nodes).some(({ isFailing }) => isFailing);
   const isLost = (voters: ClusterObservation['voters'], address: string): boolean => {
@@ -123,16 +123,16 @@ function describeNodeDisturbance(before: NodeObservation, { name, ...now }: Node
 }
 
 /** Ignores the node in progress, which is expected to be down. It may even be the only member. */
-function hasLostQuorum(voters: ClusterObservation['voters'], atAddress: string | null): boolean {
+function hasLostQuorum(voters: ClusterObservation['voters'], activeAddress: string | null): boolean {
   if (voters === null) return false;
   const isAway = ({ condition }: VoterObservation) =>
-    atAddress === null ? condition !== 'healthy' : condition === 'lost' || condition === 'unclear';
-  const isAtWork = ({ address }: VoterObservation) => atAddress !== null && address === atAddress;
+    activeAddress === null ? condition !== 'healthy' : condition === 'lost' || condition === 'unclear';
+  const isActive = ({ address }: VoterObservation) => activeAddress !== null && address === activeAddress;
   const left = voters.filter((voter) => !isAway(voter)).length;
-  return !computeQuorum(voters.length, left).held && voters.some((voter) => isAway(voter) && !isAtWork(voter));
+  return !computeQuorum(voters.length, left).held && voters.some((voter) => isAway(voter) && !isActive(voter));
 }
 
-function quorumReason(voters: readonly VoterObservation[]): string {
+function describeLostQuorum(voters: readonly VoterObservation[]): string {
   const healthy = voters.filter(({ condition }) => condition === 'healthy').length;
   const { needed } = computeQuorum(voters.length, healthy);
   return `etcd has lost its quorum: ${healthy} of ${voters.length} healthy, ${needed} needed`;

@@ -1,42 +1,43 @@
-import { drainWaits } from '../preflight/drain-waits.ts';
+import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
-import { isDrainedFor } from '../upgrade-k8s/images.ts';
-import { staysAway } from './kinds.ts';
+import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import { isDownAfterTask } from './kinds.ts';
 import { getCommandTraits } from './progress.ts';
-import { taskAt, upgradeIn } from './turn.ts';
-import type { Action, PendingConfirmation, RunState, Step } from './types.ts';
+import { getKubeUpgrade, getTaskAt } from './turn.ts';
+import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './types.ts';
 
-type Command = Pick<Step, 'action' | 'command'>;
+type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
 
 /**
  * Whether the node drains itself for this command. Talos skips pods without a controller and goes down even if a pod
  * cannot be evicted (pkg/kubernetes/kubernetes.go). The earlier drain by talos-tui skips the same pods.
  */
-export function isDrainedByTalos({ action, command }: Command): boolean {
+export function isDrainedByTalos({ action, command }: StepCommand): boolean {
   const { generation, isDrained } = getCommandTraits(action, command.command);
   return generation === 'legacy' && (isDrained || action === 'upgrade');
 }
 
 /** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */
-export const leavesCordonToTalos = ({ action }: Command): boolean => action === 'shutdown' || action === 'reset';
+export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
+  action === 'shutdown' || action === 'reset';
 
-function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: KubernetesReport): boolean {
-  const task = taskAt(plan, at);
-  if (step.action === 'apply') return isDrainedFor(upgradeIn(task));
+function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: KubernetesReport): boolean {
+  const task = getTaskAt(plan, at);
+  if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
   if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
   // If no node remains, no volume moves, and a budget would only delay the end.
-  return nodes.length > (staysAway(task) ? plan.nodes.length : 1);
+  return nodes.length > (isDownAfterTask(task) ? plan.nodes.length : 1);
 }
 
 /** Only a drain by talos-tui can stop at a disruption budget. It needs a ready kubelet, or no pod would leave. */
-function budgetWaits(step: Command, report: KubernetesReport, node: string | null): readonly string[] {
+function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
   const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);
   return isGuarded ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.'] : [];
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */
-function failedDrainWarning({ action }: Command, reason: string): string {
+function failedDrainWarning({ action }: StepCommand, reason: string): string {
   const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
   return `${reason}; the pods that are left stop with the node${wipe}`;
 }
@@ -48,7 +49,7 @@ function failedDrainWarning({ action }: Command, reason: string): string {
  */
 export function withDrainFirst(
   run: RunState,
-  action: Action,
+  action: RunAction,
   pending: PendingConfirmation,
   report: KubernetesReport | null,
   node: string | null,
@@ -58,8 +59,8 @@ export function withDrainFirst(
     return { ...pending, warnings: [failedDrainWarning(step, run.failedDrain.reason), ...pending.warnings] };
   }
   if (!report) return pending;
-  const ofStorage = drainWaits(report, node);
-  const waits = ofStorage.length > 0 ? ofStorage : budgetWaits(step, report, node);
+  const storageWaits = describeDrainWaits(report, node);
+  const waits = storageWaits.length > 0 ? storageWaits : describeBudgetWait(step, report, node);
   if (waits.length === 0) return pending;
   // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
   const { starts = 0, before } = run.nodes[run.at] ?? {};

@@ -1,29 +1,29 @@
 import type { EtcdSummary } from '../etcd.ts';
-import { type Gone, goingNodes, losesMember } from '../power/going-down.ts';
+import { isEtcdMemberLost, listNodesGoingDown, type NodeTakenDown } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
-import { lastApiServerText } from '../preflight/api-servers.ts';
-import { etcdUnknownKey, findEtcdBlockers } from '../preflight/etcd.ts';
+import { findLastApiServerBlocker } from '../preflight/api-servers.ts';
+import { etcdUnknownFindingKey, findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { ApiServer } from '../preflight/survey.ts';
-import { actions, isPower } from './kinds.ts';
-import { overridesIn } from './overrides.ts';
-import type { ReportedProgress, StepName } from './progress.ts';
-import { taskAt } from './turn.ts';
-import type { RunNode, RunState, RunTask } from './types.ts';
+import type { ApiServerStatus } from '../preflight/survey.ts';
+import { infoByAction, isPowerTask } from './kinds.ts';
+import { getActiveOverrides } from './overrides.ts';
+import type { ProgressStepName, ReportedProgress } from './progress.ts';
+import { getTaskAt } from './turn.ts';
+import type { RunPlanNode, RunState, RunTask } from './types.ts';
 
 /**
  * This says when talosctl can be stopped so that the node stays up. `later` means after the installer, during the
  * drain. `no` means that the node continues without talosctl or has already been told to reboot.
  */
-type Stoppable = 'now' | 'later' | 'no';
+type StopOpportunity = 'now' | 'later' | 'no';
 
 /**
  * @param progress - as reported by the running talosctl, or null if it is unknown
  * @param isEmpty - true if the run has already drained the node, so talosctl's drain takes no time
  */
-export function stoppable(progress: ReportedProgress | null, isEmpty = false): Stoppable {
+export function getStopOpportunity(progress: ReportedProgress | null, isEmpty = false): StopOpportunity {
   if (progress === null) return 'later';
-  const getStepState = (name: StepName) => progress.steps.find((step) => step.name === name)?.state;
+  const getStepState = (name: ProgressStepName) => progress.steps.find((step) => step.name === name)?.state;
   if (progress.generation !== 'client-driven' || getStepState('reboot') !== 'waiting') return 'no';
   const isDrained = getStepState('drain') !== undefined && !isEmpty;
   // Without a drain the reboot follows immediately, and the installer continues without talosctl.
@@ -32,21 +32,21 @@ export function stoppable(progress: ReportedProgress | null, isEmpty = false): S
 
 /** For etcd, an upgrade is the same as a reboot. */
 const toPowerTask = (task: RunTask): PowerTask =>
-  isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true };
+  isPowerTask(task) ? task : { kind: 'reboot', mode: 'default', drain: true };
 
-const getTaskOverrides = (task: RunTask): readonly PowerOverride[] => (isPower(task) ? task.overrides : []);
+const getTaskOverrides = (task: RunTask): readonly PowerOverride[] => (isPowerTask(task) ? task.overrides : []);
 
-export const mayBreakQuorum = ({ plan, at }: RunState): boolean =>
+export const isQuorumLossAccepted = ({ plan, at }: RunState): boolean =>
   plan.nodes.some(
-    (_, index) => index <= at && getTaskOverrides(taskAt(plan, index)).some(({ check }) => check === 'quorum'),
+    (_, index) => index <= at && getTaskOverrides(getTaskAt(plan, index)).some(({ check }) => check === 'quorum'),
   );
 
 /** Lists the other nodes that the run powered off or wiped and whose etcd member has not recovered. */
-export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSummary): readonly Gone[] {
-  const gone = plan.nodes.flatMap(({ address }, index): readonly Gone[] => {
+export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSummary): readonly NodeTakenDown[] {
+  const gone = plan.nodes.flatMap(({ address }, index): readonly NodeTakenDown[] => {
     const own = nodes[index];
     const hadItsTurn = own?.state === 'done' || own?.state === 'skipped';
-    const isDown = losesMember(toPowerTask(taskAt(plan, index))) && address !== plan.nodes[at]?.address;
+    const isDown = isEtcdMemberLost(toPowerTask(getTaskAt(plan, index))) && address !== plan.nodes[at]?.address;
     if (!own || !isDown || !hadItsTurn || own.starts === 0 || own.condition === 'untouched') return [];
     const memberId = own.before?.memberId ?? null;
     const isBack = etcd.members?.some((one) => one.healthy && (one.id === memberId || one.address === address));
@@ -56,54 +56,57 @@ export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSumm
 }
 
 /** Overriding one unhealthy member is no reason to skip reading the others. */
-const acceptsUnknown = ({ check, key = etcdUnknownKey }: PowerOverride): boolean =>
-  check === 'etcd' && key === etcdUnknownKey;
+const isEtcdUnknownOverride = ({ check, key = etcdUnknownFindingKey }: PowerOverride): boolean =>
+  check === 'etcd' && key === etcdUnknownFindingKey;
 
 /**
  * The etcd member list is read right before each node, unless the user overrode the quorum check for this node or one
  * that the run took down. Without quorum, no member can return the list.
  */
-export function isListNeeded(run: RunState, { address }: RunNode, etcd: EtcdSummary): boolean {
+export function isMemberListRequired(run: RunState, { address }: RunPlanNode, etcd: EtcdSummary): boolean {
   const gone = listNodesTakenDown(run, etcd).map((one) => one.address);
-  return !getTaskOverrides(taskAt(run.plan, run.at)).some(
+  return !getTaskOverrides(getTaskAt(run.plan, run.at)).some(
     (one) =>
-      (one.address === address && (one.check === 'quorum' || acceptsUnknown(one))) ||
+      (one.address === address && (one.check === 'quorum' || isEtcdUnknownOverride(one))) ||
       (one.check === 'quorum' && one.address !== null && gone.includes(one.address)),
   );
 }
 
 /** Explains why etcd would lose quorum without this node, or returns null. `input` must have fresh members. */
-export function findQuorumBlocker(run: RunState, { address, name }: RunNode, input: PlanInput): string | null {
+export function findQuorumBlocker(run: RunState, { address, name }: RunPlanNode, input: PlanInput): string | null {
   const record = input.nodes.find((node) => node.address === address);
   if (!record) return `${name} is not a node of this cluster anymore`;
-  const task = taskAt(run.plan, run.at);
-  const [going] = goingNodes(input, toPowerTask(task), [record], listNodesTakenDown(run, input.etcd));
-  if (!going) return null;
-  const { unknown, breaks } = findEtcdBlockers(input.etcd, going.loss);
+  const task = getTaskAt(run.plan, run.at);
+  const [target] = listNodesGoingDown(input, toPowerTask(task), [record], listNodesTakenDown(run, input.etcd));
+  if (!target) return null;
+  const { unknown, breaks } = findEtcdBlockers(input.etcd, target.loss);
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
-  const who = silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`).join(', ');
-  if (breaks !== null && who !== '') return `${who}, so ${breaks}`;
+  const causes = silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`).join(', ');
+  if (breaks !== null && causes !== '') return `${causes}, so ${breaks}`;
   // An unknown state blocks only an upgrade. Other tasks show it as a warning before the confirmation.
-  return breaks ?? (task.kind === 'upgrade' && going.loss.role !== 'worker' ? unknown : null);
+  return breaks ?? (task.kind === 'upgrade' && target.loss.role !== 'worker' ? unknown : null);
 }
 
 /** A Kubernetes upgrade is not covered here because it has its own rule. */
-export function stopsApiServerNow({ action, nodes, at }: RunState, { role }: RunNode): boolean {
+export function isStepStoppingApiServer({ action, nodes, at }: RunState, { role }: RunPlanNode): boolean {
   const isRestarted = action === 'apply' && nodes[at]?.before?.configuration?.pods?.includes('control plane');
-  return role !== 'worker' && (actions[action].takesDown || isRestarted === true);
+  return role !== 'worker' && (infoByAction[action].takesDown || isRestarted === true);
 }
 
 /** Explains why the Kubernetes API would stop with this node. Returns null if the user has accepted that. */
 export function findApiServerBlocker(
   run: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   etcd: EtcdSummary,
-  servers: readonly ApiServer[],
+  servers: readonly ApiServerStatus[],
 ): string | null {
-  const isOverridden = overridesIn(run.plan).some(
+  const isOverridden = getActiveOverrides(run.plan).some(
     ({ check, address }) => check === 'api-servers' && address === node.address,
   );
   // A user who accepts losing quorum also accepts losing the API.
-  if (isOverridden || !isListNeeded(run, node, etcd)) return null;
-  return lastApiServerText(servers, { ...node, gone: listNodesTakenDown(run, etcd).map(({ address }) => address) });
+  if (isOverridden || !isMemberListRequired(run, node, etcd)) return null;
+  return findLastApiServerBlocker(servers, {
+    ...node,
+    gone: listNodesTakenDown(run, etcd).map(({ address }) => address),
+  });
 }

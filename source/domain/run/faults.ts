@@ -1,48 +1,50 @@
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
-import { type DoctorCheck, type DoctorFinding, toOurClock } from '../doctor/finding.ts';
+import { type DoctorCheck, type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import type { DiagnosedNode } from '../doctor/patient.ts';
-import { findingKinds, isProblem } from '../finding-kinds.ts';
-import { lastValue } from '../loaded.ts';
-import { bootedAt } from '../on-the-way.ts';
-import type { NotedFaults, WorkloadReport } from './types.ts';
+import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
+import { getLastValue } from '../loaded.ts';
+import { getBootTime } from '../on-the-way.ts';
+import type { FaultBaseline, WorkloadReport } from './types.ts';
 
 /** The doctor's rules need these node details to find the faults that stop a run. */
-export const faultParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
+export const faultCheckParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
 /** These distinguish a real disk from a pod's volume. They are read only if the kernel log names a disk. */
 export const diskDetailParts = ['disks', 'systemDisk', 'mounts'] as const;
 
-const commands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
+const faultCheckCommands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
 
 const runFaultChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
-  runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => commands.includes(command));
+  runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => faultCheckCommands.includes(command));
 
 const getFaultId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
 
-const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterStep === 'stop';
+const shouldStopRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
 
-const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => lastValue(getDetail('kernelLog')) ?? [];
+const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => getLastValue(getDetail('kernelLog')) ?? [];
 
 const lastBootMessage = (diagnosed: DiagnosedNode) =>
-  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isDuringBoot: isOfBoot }) => isOfBoot);
+  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);
 
 /**
  * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log
  * would have shown it, and an oops is too grave to pass.
  */
 function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
-  const bootEnd = toOurClock(diagnosed.node, lastBootMessage(diagnosed)?.at);
+  const bootEnd = toLocalClock(diagnosed.node, lastBootMessage(diagnosed)?.at);
   const isLoggedOnce = ['driver', 'hardware', 'kernel'].includes(name) && !cannotBeMuted;
   return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
 }
 
 /** Records a machine's faults before it goes down, so that they are not blamed on the step. */
-export function noteFaults(diagnosed: DiagnosedNode): NotedFaults {
+export function recordExistingFaults(diagnosed: DiagnosedNode): FaultBaseline {
   // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
-  const checks = [diagnosed, { ...diagnosed, now: bootedAt(diagnosed.node) ?? diagnosed.now }].flatMap(runFaultChecks);
+  const checks = [diagnosed, { ...diagnosed, now: getBootTime(diagnosed.node) ?? diagnosed.now }].flatMap(
+    runFaultChecks,
+  );
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
-    found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(getFaultId)))],
+    found: [...new Set(checks.flatMap(({ findings }) => findings.filter(shouldStopRun).map(getFaultId)))],
     ...(kernelLogOf(diagnosed).length > 0 && !lastBootMessage(diagnosed) && { isLogWrapped: true }),
   };
 }
@@ -51,12 +53,12 @@ export function noteFaults(diagnosed: DiagnosedNode): NotedFaults {
  * A rebooted machine with steady workloads is still not done if it has a fault that it did not have before.
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
-export function judgeFaults(noted: NotedFaults, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
-  const checks = runFaultChecks(diagnosed).filter(({ command }) => noted.read.includes(command));
+export function assessNewFaults(existing: FaultBaseline, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
+  const checks = runFaultChecks(diagnosed).filter(({ command }) => existing.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)
-    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(getFaultId(one)))
-    .filter((one) => !(noted.isLogWrapped && isBootError(one, diagnosed)));
+    .filter((one) => isProblemFinding(one) && shouldStopRun(one) && !existing.found.includes(getFaultId(one)))
+    .filter((one) => !(existing.isLogWrapped && isBootError(one, diagnosed)));
   // After a rollback, Talos may be too old for a check.
   const unread = checks.flatMap(({ command, error }) =>
     error === null || error.kind === 'unimplemented' ? [] : `talosctl ${command} failed: ${error.message}`,

@@ -1,12 +1,12 @@
-import { etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import { lastValue } from '../loaded.ts';
-import { isSilent, nodeName } from '../node.ts';
+import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { getLastValue } from '../loaded.ts';
+import { isUnresponsive, nodeName } from '../node.ts';
 import { apiServerProblemText } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { StatusMarks } from '../storage/obstacles.ts';
-import { staysAway } from './kinds.ts';
+import type { FirstStatusTimes } from '../storage/obstacles.ts';
+import { isDownAfterTask } from './kinds.ts';
 import { findFinalStorageBlockers, type StorageReadResult } from './storage-wait.ts';
-import { taskAt } from './turn.ts';
+import { getTaskAt } from './turn.ts';
 import type { RunPlan, RunState } from './types.ts';
 
 interface ClusterProblem {
@@ -18,20 +18,20 @@ interface ClusterProblem {
 }
 
 /** The baseline has this key if the API servers were not read, so it is unknown which were already down. */
-const unreadServersKey = 'api-servers-unread';
+const apiServersUnreadKey = 'api-servers-unread';
 
-function nodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
+function findNodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
   return nodes.flatMap((node) => {
     const [{ address }, name] = [node, nodeName(node)];
     const key = `node/${name}`;
-    if (isSilent(node)) return [{ key, address, text: `${name} is not responding` }];
-    const isReady = lastValue(node.facts.kubernetes)?.ready;
+    if (isUnresponsive(node)) return [{ key, address, text: `${name} is not responding` }];
+    const isReady = getLastValue(node.facts.kubernetes)?.ready;
     return isReady === false ? [{ key, address, text: `${name} is not ready in Kubernetes` }] : [];
   });
 }
 
-function etcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
-  const unknown = etcdUnknown(etcd);
+function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
+  const unknown = explainUnknownEtcdState(etcd);
   if (unknown) return [{ key: 'etcd-unknown', address: null, text: unknown.message }];
   return listEtcdMemberProblems(etcd).map(({ name, member, sentence }) => ({
     key: `${name}/${member.id}`,
@@ -40,40 +40,40 @@ function etcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
   }));
 }
 
-function serverProblems({ survey }: PlanInput): readonly ClusterProblem[] {
-  return (lastValue(survey.cluster.apiServers) ?? []).flatMap((server) => {
+function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[] {
+  return (getLastValue(survey.cluster.apiServers) ?? []).flatMap((server) => {
     const text = server.state === 'down' ? apiServerProblemText(server) : null;
     return text === null ? [] : [{ key: `api-server/${server.name}`, address: server.address, text }];
   });
 }
 
 const findClusterProblems = (input: PlanInput): readonly ClusterProblem[] => [
-  ...nodeProblems(input),
-  ...etcdProblems(input),
-  ...serverProblems(input),
+  ...findNodeProblems(input),
+  ...findEtcdProblems(input),
+  ...findApiServerProblems(input),
 ];
 
 /** Lists the problems that exist before the run, so that they are not blamed on it. */
 export function buildProblemBaseline(input: PlanInput): NonNullable<RunPlan['baseline']> {
-  const isUnread = lastValue(input.survey.cluster.apiServers) === null;
-  return [...findClusterProblems(input).map(({ key }) => key), ...(isUnread ? [unreadServersKey] : [])];
+  const isUnread = getLastValue(input.survey.cluster.apiServers) === null;
+  return [...findClusterProblems(input).map(({ key }) => key), ...(isUnread ? [apiServersUnreadKey] : [])];
 }
 
 /** The run has taken these nodes down on purpose or has already reported them as failed. */
-function explainedAddresses({ plan, nodes }: RunState): readonly string[] {
+function listExpectedDownAddresses({ plan, nodes }: RunState): readonly string[] {
   return plan.nodes.flatMap(({ address }, index) => {
     const own = nodes[index];
-    const isExplained = own && own.starts > 0 && (own.state !== 'done' || staysAway(taskAt(plan, index)));
+    const isExplained = own && own.starts > 0 && (own.state !== 'done' || isDownAfterTask(getTaskAt(plan, index)));
     return isExplained ? [address] : [];
   });
 }
 
 /** Describes what has broken on the nodes, in etcd and in the API servers since the run started. */
-export function newProblems(run: RunState, input: PlanInput): readonly string[] {
+export function describeNewProblems(run: RunState, input: PlanInput): readonly string[] {
   const known = new Set(run.plan.baseline);
-  const explained = new Set<string | null>(explainedAddresses(run));
-  const servers = known.has(unreadServersKey) ? [] : serverProblems(input);
-  const problems = [...nodeProblems(input), ...etcdProblems(input), ...servers].filter(
+  const explained = new Set<string | null>(listExpectedDownAddresses(run));
+  const servers = known.has(apiServersUnreadKey) ? [] : findApiServerProblems(input);
+  const problems = [...findNodeProblems(input), ...findEtcdProblems(input), ...servers].filter(
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
   // A node that is down takes its etcd member and API server with it, so only its first problem is reported.
@@ -83,7 +83,7 @@ export function newProblems(run: RunState, input: PlanInput): readonly string[] 
 }
 
 /** If problems last this long, the run ends and reports them. */
-const patienceMs = {
+const problemTimeoutsMs = {
   /** This applies if a node, etcd, an API server or a pod has failed, or data cannot be read. */
   failure: 30_000,
   /**
@@ -93,17 +93,17 @@ const patienceMs = {
   recovery: 180_000,
 };
 
-export interface FinalRound {
+export interface FinalCheckRound {
   readonly problems: readonly string[];
   /** Unlike the problem texts, the keys do not change as a rebuild progresses. */
   readonly keys: readonly string[];
-  readonly kind: keyof typeof patienceMs;
+  readonly kind: keyof typeof problemTimeoutsMs;
   readonly waitedMs: number;
-  readonly marks: StatusMarks;
+  readonly marks: FirstStatusTimes;
   readonly isFinal: boolean;
 }
 
-interface FinalReading {
+interface FinalCheckReading {
   /** These are the failures of nodes, etcd, API servers and verified workloads. */
   readonly failures: readonly string[];
   /** This is null if no node with storage went down. */
@@ -113,11 +113,11 @@ interface FinalReading {
 }
 
 /** The check keeps waiting while the cluster is recovering, and gives up once it stops making progress. */
-export function nextFinalRound(
+export function nextFinalCheckRound(
   run: RunState,
-  { failures, storage, pauseMs }: FinalReading,
-  last: FinalRound | null,
-): FinalRound {
+  { failures, storage, pauseMs }: FinalCheckReading,
+  last: FinalCheckRound | null,
+): FinalCheckRound {
   const before = last?.marks ?? new Map();
   const { obstacles, marks, isUnavailable } = storage
     ? findFinalStorageBlockers(run, storage, before)
@@ -133,6 +133,6 @@ export function nextFinalRound(
     kind,
     waitedMs,
     marks,
-    isFinal: problems.length === 0 || waitedMs >= patienceMs[kind],
+    isFinal: problems.length === 0 || waitedMs >= problemTimeoutsMs[kind],
   };
 }

@@ -1,23 +1,23 @@
-import { isDown } from '../health.ts';
-import type { Extensions, KubernetesNode, MachineStatus, Service, VersionInfo } from '../node.ts';
-import type { Before, Observation, StepEnd, StepVerdict, WorkloadKind } from './types.ts';
+import { isServiceDown } from '../health.ts';
+import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
+import type { NodeBeforeStep, RunNodeObservation, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */
 export interface ObservedFacts {
   readonly machineStatus?: MachineStatus | undefined;
   readonly version?: VersionInfo | undefined;
   readonly bootId?: string | undefined;
-  readonly extensions?: Extensions | undefined;
-  readonly services?: readonly Service[] | undefined;
+  readonly extensions?: NodeExtensions | undefined;
+  readonly services?: readonly TalosService[] | undefined;
   /** This is null if the node is not registered in Kubernetes. */
   readonly kubernetes?: KubernetesNode | null | undefined;
   /** This is the other members' view, so it does not prove that the node is alive. It is null for workers. */
-  readonly member: Observation['member'];
-  readonly configuration?: Observation['configuration'];
+  readonly member: RunNodeObservation['member'];
+  readonly configuration?: RunNodeObservation['configuration'];
 }
 
 /** A node that reported nothing itself counts as not responding. */
-export function buildObservation(facts: ObservedFacts): Observation {
+export function buildObservation(facts: ObservedFacts): RunNodeObservation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const reported = [machineStatus, version, bootId, extensions, services, kubernetes];
   const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];
@@ -31,7 +31,7 @@ export function buildObservation(facts: ObservedFacts): Observation {
     stage: machineStatus?.stage ?? null,
     ready: machineStatus?.ready ?? null,
     ...(unmet.length > 0 && { unmet }),
-    servicesDown: services?.filter(isDown).map(({ id }) => id) ?? null,
+    servicesDown: services?.filter(isServiceDown).map(({ id }) => id) ?? null,
     kubernetesReady: kubernetes?.ready ?? null,
     cordoned: kubernetes?.cordoned ?? null,
     member,
@@ -40,66 +40,72 @@ export function buildObservation(facts: ObservedFacts): Observation {
 }
 
 /** Returns null if neither the boot id, the boot marker nor the version shows whether the node has rebooted. */
-export function hasRebooted(before: Before, now: Observation): boolean | null {
+export function hasRebooted(before: NodeBeforeStep, now: RunNodeObservation): boolean | null {
   if (before.bootId !== null && now.bootId !== null) return before.bootId !== now.bootId;
   if (before.bootMarker !== null && now.bootMarker !== null) return before.bootMarker !== now.bootMarker;
   return now.version !== null && now.version !== before.version ? true : null;
 }
 
 /** Returns the version that the next boot starts, if it is known to differ from the running one. */
-export function otherDefault(seen: Observation | null): string | null {
+export function getOtherBootVersion(seen: RunNodeObservation | null): string | null {
   return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version ? seen.defaultVersion : null;
 }
 
-export const isCodeZero = (end: StepEnd | null): boolean => end?.kind === 'code' && end.code === 0;
+export const isSuccessfulExit = (end: TalosctlExit | null): boolean => end?.kind === 'code' && end.code === 0;
 
 /** Whether the node is cordoned now but was not before. */
-export function isLeftCordoned(before: Before | null, now: Observation | null): boolean {
+export function isLeftCordoned(before: NodeBeforeStep | null, now: RunNodeObservation | null): boolean {
   return before?.cordoned === false && now?.cordoned === true;
 }
 
 /** A broken workload of each kind keeps this Talos readiness condition unmet (machine_status.go in Talos). */
-const conditionsByKind: Partial<Record<WorkloadKind, string>> = {
+const talosConditionByWorkload: Partial<Record<WorkloadKind, string>> = {
   service: 'services',
   'static pod': 'staticPods',
 };
 
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
 export function listHealthProblems(
-  before: Pick<Before, 'cordoned' | 'workloads'>,
+  before: Pick<NodeBeforeStep, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
-  now: Observation,
+  now: RunNodeObservation,
 ): readonly string[] {
   const broken = before.workloads?.broken ?? [];
-  const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => conditionsByKind[kind] === name));
+  const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => talosConditionByWorkload[kind] === name));
   const servicesDown = now.servicesDown?.filter((name) => !broken.some(({ id }) => id === name));
   return [
-    ...stageReasons(now),
+    ...listStageProblems(now),
     ...(now.ready === true || isExcused ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
     ...(servicesDown?.map((name) => `service ${name} is not healthy`) ?? ['its services are unknown']),
-    ...memberReasons(expected, now),
-    ...kubernetesReasons(before, now),
+    ...listEtcdMemberProblems(expected, now),
+    ...listKubernetesProblems(before, now),
   ];
 }
 
-export function stageReasons({ stage }: Observation): readonly string[] {
+export function listStageProblems({ stage }: RunNodeObservation): readonly string[] {
   if (stage === 'running') return [];
   return [stage === null ? 'its stage is unknown' : `stage ${stage}`];
 }
 
-function memberReasons({ isMember }: { readonly isMember: boolean }, { member }: Observation): readonly string[] {
+function listEtcdMemberProblems(
+  { isMember }: { readonly isMember: boolean },
+  { member }: RunNodeObservation,
+): readonly string[] {
   if (!isMember || member === 'healthy') return [];
   if (member === 'behind') return ['its etcd member lags behind the others or is not healthy'];
   return [member === 'not known' ? 'its etcd member cannot be read' : 'its etcd member is gone'];
 }
 
-function kubernetesReasons(before: Pick<Before, 'cordoned'>, { kubernetesReady }: Observation): readonly string[] {
+function listKubernetesProblems(
+  before: Pick<NodeBeforeStep, 'cordoned'>,
+  { kubernetesReady }: RunNodeObservation,
+): readonly string[] {
   if (kubernetesReady === true) return [];
   if (kubernetesReady === false) return ['not ready in Kubernetes'];
   return before.cordoned === null ? [] : ['unknown whether it is ready in Kubernetes'];
 }
 
-export function cordonReasons(before: Before, { cordoned }: Observation): readonly string[] {
+export function listCordonProblems(before: NodeBeforeStep, { cordoned }: RunNodeObservation): readonly string[] {
   if (cordoned === before.cordoned) return [];
   if (cordoned === null) return ['unknown whether it is cordoned'];
   if (!cordoned) return before.cordoned === true ? ['its earlier cordon is gone'] : [];
@@ -107,13 +113,13 @@ export function cordonReasons(before: Before, { cordoned }: Observation): readon
 }
 
 /** The endpoint is named because the route through it may be all that is failing. */
-export const notResponding = ({ through }: Observation): StepVerdict =>
-  waiting('does not answer', [
+export const notRespondingVerdict = ({ through }: RunNodeObservation): StepVerdict =>
+  pendingVerdict('does not answer', [
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);
 
 /** Creates a verdict that may still change. */
-export const waiting = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
+export const pendingVerdict = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,
   reasons,
   isFinal: false,

@@ -1,82 +1,89 @@
 import { isDowngrade } from '../upgrade/path.ts';
-import { partNames } from '../upgrade-k8s/images.ts';
-import { counted } from '../words.ts';
-import { applyKind, keepActionInfo } from './kinds/apply.ts';
-import type { ActionInfo, Kind, Task } from './kinds/kind.ts';
-import { rebootKind, resetKind, rollbackKind, shutdownKind } from './kinds/power.ts';
-import { upgradeKind } from './kinds/upgrade.ts';
-import type { Action, PowerStepTask, RunPlan, RunTask } from './types.ts';
+import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
+import { pluralize } from '../words.ts';
+import { applyStepDefinition, keepActionInfo } from './kinds/apply.ts';
+import type { ActionInfo, RunTitleInput, StepKindDefinition } from './kinds/kind.ts';
+import {
+  rebootStepDefinition,
+  resetStepDefinition,
+  rollbackStepDefinition,
+  shutdownStepDefinition,
+} from './kinds/power.ts';
+import { upgradeStepDefinition } from './kinds/upgrade.ts';
+import type { PowerStepTask, RunAction, RunPlan, RunTask } from './types.ts';
 
-export const kinds: Readonly<Record<RunTask['kind'], Kind>> = {
-  upgrade: upgradeKind,
-  reboot: rebootKind,
-  shutdown: shutdownKind,
-  rollback: rollbackKind,
-  reset: resetKind,
-  apply: applyKind,
+export const stepDefinitionByKind: Readonly<Record<RunTask['kind'], StepKindDefinition>> = {
+  upgrade: upgradeStepDefinition,
+  reboot: rebootStepDefinition,
+  shutdown: shutdownStepDefinition,
+  rollback: rollbackStepDefinition,
+  reset: resetStepDefinition,
+  apply: applyStepDefinition,
 };
 
-export const actions: Readonly<Record<Action, ActionInfo>> = { ...kinds, keep: keepActionInfo };
+export const infoByAction: Readonly<Record<RunAction, ActionInfo>> = { ...stepDefinitionByKind, keep: keepActionInfo };
 
 /** These tasks are planned by `domain/power`, and the user can override their blockers. */
-export const isPower = (task: RunTask): task is PowerStepTask => 'overrides' in task;
+export const isPowerTask = (task: RunTask): task is PowerStepTask => 'overrides' in task;
 
 /** Whether the machine stays powered off or wiped after this task. */
-export const staysAway = (task: RunTask): boolean => kinds[task.kind].staysAway?.(task) ?? false;
+export const isDownAfterTask = (task: RunTask): boolean => stepDefinitionByKind[task.kind].staysAway?.(task) ?? false;
 
-const isBack = ({ step }: Pick<RunPlan, 'step'>): boolean => step !== null && isDowngrade(step);
+const isDowngradeRun = ({ step }: Pick<RunPlan, 'step'>): boolean => step !== null && isDowngrade(step);
 
 /** A Kubernetes upgrade runs as configuration changes, but is shown under the name that the user asked for. */
-const isOfKubernetes = (action: Action, { task }: Pick<RunPlan, 'task'>): boolean =>
+const isKubernetesUpgrade = (action: RunAction, { task }: Pick<RunPlan, 'task'>): boolean =>
   (action === 'apply' || action === 'keep') && task.kind === 'apply' && task.upgrade !== undefined;
 
 /** Returns e.g. "upgrade", or "downgrade" if the run goes back to an older version. */
-export function nounFor(action: Action, plan: Pick<RunPlan, 'step' | 'task'>): string {
-  if (isOfKubernetes(action, plan)) return 'Kubernetes upgrade';
-  return action === 'upgrade' && isBack(plan) ? 'downgrade' : actions[action].noun;
+export function getActionNoun(action: RunAction, plan: Pick<RunPlan, 'step' | 'task'>): string {
+  if (isKubernetesUpgrade(action, plan)) return 'Kubernetes upgrade';
+  return action === 'upgrade' && isDowngradeRun(plan) ? 'downgrade' : infoByAction[action].noun;
 }
 
 /** Returns e.g. "upgraded" or "downgraded". */
-export function participleFor(action: Action, plan: Pick<RunPlan, 'step' | 'task'>): string {
-  if (isOfKubernetes(action, plan)) return 'upgraded';
-  return action === 'upgrade' && isBack(plan) ? 'downgraded' : actions[action].participle;
+export function getActionParticiple(action: RunAction, plan: Pick<RunPlan, 'step' | 'task'>): string {
+  if (isKubernetesUpgrade(action, plan)) return 'upgraded';
+  return action === 'upgrade' && isDowngradeRun(plan) ? 'downgraded' : infoByAction[action].participle;
 }
 
 /** Returns the name of a step in a list of steps, e.g. "kubelet" or "reboot". */
-export const stepName = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>): string =>
-  task.kind === 'apply' && task.upgrade?.part ? partNames[task.upgrade.part] : nounFor(task.kind, plan);
+export const getStepLabel = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>): string =>
+  task.kind === 'apply' && task.upgrade?.part
+    ? kubernetesPartLabels[task.upgrade.part]
+    : getActionNoun(task.kind, plan);
 
 /** Only an upgrade names just the cluster as its target, because "Reset homelab" would suggest all of its nodes. */
-function getRunSubject({ task, step, clusterName, nodes }: Task) {
-  const noun = nounFor(task.kind, { task, step });
+function getRunSubject({ task, step, clusterName, nodes }: RunTitleInput) {
+  const noun = getActionNoun(task.kind, { task, step });
   if (task.kind === 'upgrade') return { noun, target: clusterName };
   if (task.kind === 'apply' && task.upgrade) return { noun, target: `${clusterName} to ${task.upgrade.to}` };
   const names = [...new Map(nodes.map(({ address, name }) => [address, name])).values()];
   return {
     noun,
-    target: `${names.length === 1 ? names[0] : counted(names.length, 'node')} in ${clusterName}`,
+    target: `${names.length === 1 ? names[0] : pluralize(names.length, 'node')} in ${clusterName}`,
   };
 }
 
-const capital = (noun: string): string => `${noun.charAt(0).toUpperCase()}${noun.slice(1)}`;
+const capitalizeNoun = (noun: string): string => `${noun.charAt(0).toUpperCase()}${noun.slice(1)}`;
 
-const versionsText = ({ from, to }: { readonly from: string; readonly to: string }): string =>
+const formatVersionChange = ({ from, to }: { readonly from: string; readonly to: string }): string =>
   from === to ? `${to}, new image` : `${from} → ${to}`;
 
 /** Returns e.g. "Upgrade of homelab: v1.13.1 → v1.13.3" or "Reboot of intel in homelab". */
-export function taskTitle(task: Task): string {
+export function formatRunTitle(task: RunTitleInput): string {
   const { noun, target } = getRunSubject(task);
-  return `${capital(noun)} of ${target}${task.step ? `: ${versionsText(task.step)}` : ''}`;
+  return `${capitalizeNoun(noun)} of ${target}${task.step ? `: ${formatVersionChange(task.step)}` : ''}`;
 }
 
 /** Returns the title, which is shortened for a Talos upgrade, e.g. "Upgrade homelab v1.13.1 → v1.13.3". */
-export function taskHeading(task: Task): string {
+export function formatRunHeading(task: RunTitleInput): string {
   const { noun, target } = getRunSubject(task);
-  return task.step ? `${capital(noun)} ${target} ${versionsText(task.step)}` : taskTitle(task);
+  return task.step ? `${capitalizeNoun(noun)} ${target} ${formatVersionChange(task.step)}` : formatRunTitle(task);
 }
 
 /** Returns e.g. "an upgrade of homelab to v1.13.3" or "a reboot of 2 nodes in homelab". */
-export function describeRunTask(task: Task): string {
+export function describeRunTask(task: RunTitleInput): string {
   const { noun, target } = getRunSubject(task);
   return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }

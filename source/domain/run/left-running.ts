@@ -1,15 +1,15 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
-import { hasRebooted, isLeftCordoned, otherDefault } from './health.ts';
+import { getOtherBootVersion, hasRebooted, isLeftCordoned } from './health.ts';
 import { getCurrentStep } from './turn.ts';
-import type { NodeState, RunNode, RunState } from './types.ts';
+import type { RunNodeState, RunPlanNode, RunState } from './types.ts';
 
 /** Whether the run cordoned the node and has not observed it uncordoned since. */
-function isOwnCordonLeft({ starts, state, before, seen }: NodeState): boolean {
+function isOwnCordonLeft({ starts, state, before, seen }: RunNodeState): boolean {
   return starts > 0 && state !== 'done' && before?.cordoned === false && seen?.cordoned !== false;
 }
 
 /** Maps the address of each node that the run touched to whether the run left it cordoned. */
-export function cordonsLeft({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
+export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
   const left = new Map<string, boolean>();
   for (const [index, { address }] of plan.nodes.entries()) {
     const own = nodes[index];
@@ -21,20 +21,23 @@ export function cordonsLeft({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): 
 }
 
 /** If the run is aborted during its own drain, it removes its cordon before writing the report. */
-export const isInOwnDrain = (state: RunState): boolean =>
+export const isRunDrainingNode = (state: RunState): boolean =>
   state.step?.isStarted === false && getCurrentStep(state)?.own.before?.isDrainedFirst === true;
 
 /** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
 export function describeRunLeftovers(state: RunState): readonly string[] {
-  return [...ofStep(state), ...state.plan.nodes.flatMap((_, index) => leftByStep(state, index))];
+  return [
+    ...describeRunningStep(state),
+    ...state.plan.nodes.flatMap((_, index) => describeStepLeftovers(state, index)),
+  ];
 }
 
-function ofStep(state: RunState): readonly string[] {
+function describeRunningStep(state: RunState): readonly string[] {
   const [turn, { step }] = [getCurrentStep(state), state];
   if (!step || !turn) return [];
   const { name } = turn.node;
   const talosctl = `talosctl ${step.action} of ${name}`;
-  if (isInOwnDrain(state)) {
+  if (isRunDrainingNode(state)) {
     const uncordonCommand = kubectlLine('uncordon', name);
     return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];
   }
@@ -44,13 +47,13 @@ function ofStep(state: RunState): readonly string[] {
 }
 
 /** Whether the node was cordoned when last observed, no matter by whom. */
-function isCordonedNow({ condition, before, seen }: NodeState): boolean {
+function isCordonedNow({ condition, before, seen }: RunNodeState): boolean {
   return condition === 'left cordoned' || seen?.cordoned === true || isLeftCordoned(before, seen);
 }
 
 /** Describes what will change on the node at its next boot or on its own. */
-function untilBoot({ name, address }: RunNode, { condition, seen }: NodeState): readonly string[] {
-  const broken = otherDefault(seen);
+function describePendingChanges({ name, address }: RunPlanNode, { condition, seen }: RunNodeState): readonly string[] {
+  const broken = getOtherBootVersion(seen);
   if (broken !== null) {
     const rollback = talosctlLine('-n', address, 'rollback');
     return [`${name} starts ${broken} again at its next boot; to prevent that, run: ${rollback}`];
@@ -72,7 +75,7 @@ function untilBoot({ name, address }: RunNode, { condition, seen }: NodeState): 
 }
 
 /** Describes what the step at index `at` left behind, apart from a running talosctl and what later steps undid. */
-export function leftByStep(state: RunState, at: number): readonly string[] {
+export function describeStepLeftovers(state: RunState, at: number): readonly string[] {
   const { plan, nodes } = state;
   const [node, own] = [plan.nodes[at], nodes[at]];
   if (!node || !own) return [];
@@ -84,8 +87,8 @@ export function leftByStep(state: RunState, at: number): readonly string[] {
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
     ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
-    ...(isBooted ? [] : untilBoot(node, own)),
-    ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isInOwnDrain(state))
+    ...(isBooted ? [] : describePendingChanges(node, own)),
+    ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isRunDrainingNode(state))
       ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
       : []),
   ];
@@ -102,18 +105,18 @@ export interface CordonedNode {
  * For each cordon that the run does not already report, says who set it and how to remove it.
  * @param ownCordons - the addresses of nodes that talos-tui runs left cordoned
  */
-export function otherCordons(
+export function describeOtherCordons(
   state: RunState,
   cordoned: readonly CordonedNode[],
-  ours: readonly string[],
+  ownCordons: readonly string[],
 ): readonly string[] {
   const { plan, nodes } = state;
-  const left = cordonsLeft(state);
+  const left = getLeftoverCordons(state);
   return cordoned.flatMap(({ address, name }) => {
     const last = nodes.findLast((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
-    const isDraining = last === nodes[state.at] && isInOwnDrain(state);
+    const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
     if (last && isCordonedNow(last) && !isDraining) return [];
-    const earlier = ours.includes(address) ? 'by an earlier run' : 'not by this run';
+    const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
     const who = left.get(address) ? 'by this run' : earlier;
     return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];
   });

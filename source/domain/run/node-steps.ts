@@ -1,22 +1,22 @@
-import { hasRebooted, isCodeZero } from './health.ts';
-import type { Turn } from './kinds/kind.ts';
-import { actions, kinds } from './kinds.ts';
+import { hasRebooted, isSuccessfulExit } from './health.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { infoByAction, stepDefinitionByKind } from './kinds.ts';
 import {
   getCommandTraits,
   getProgressStepNames,
   type ProgressState,
   type ProgressStep,
+  type ProgressStepName,
   type ReportedProgress,
-  type StepName,
 } from './progress.ts';
-import { getCurrentStep, upgradeIn } from './turn.ts';
-import type { RunState, Step } from './types.ts';
+import { getCurrentStep, getKubeUpgrade } from './turn.ts';
+import type { RunState, StepAttempt } from './types.ts';
 
 /** talos-tui adds the `verify` step because talosctl's report alone is not enough. */
-type RowName = StepName | 'verify';
+type StepRowName = ProgressStepName | 'verify';
 
 /** This is one row in a node's progress list. */
-export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: RowName };
+export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: StepRowName };
 
 /** Each time is in ms since the epoch, or null if the node has not reached that point yet. */
 export interface NodeMilestoneTimes {
@@ -31,15 +31,15 @@ export interface NodeMilestoneTimes {
   readonly verifiedAt: number | null;
 }
 
-interface Watched {
-  readonly turn: Turn;
-  readonly step: Step;
+interface StepRowContext {
+  readonly turn: CurrentStep;
+  readonly step: StepAttempt;
   readonly told: ReportedProgress | null;
   readonly seen: NodeMilestoneTimes | null;
 }
 
 /** This is the node's progress as observed by talos-tui rather than reported by talosctl. */
-interface OwnWatch {
+interface ObservedProgress {
   readonly isDown: boolean;
   readonly isBooted: boolean;
   readonly isRunning: boolean;
@@ -48,13 +48,14 @@ interface OwnWatch {
 }
 
 /** Before this point, a silent node suggests a network problem rather than a reboot. */
-function mayGoDown({ step, told: reported }: Watched): boolean {
+function isDowntimeExpected({ step, told: reported }: StepRowContext): boolean {
   if (reported === null || step.end !== null) return true;
-  const hasBegun = (name: StepName) => reported.steps.some((one) => one.name === name && one.state !== 'waiting');
-  return hasBegun('reboot') || (reported.generation === 'legacy' && hasBegun('install'));
+  const hasStarted = (name: ProgressStepName) =>
+    reported.steps.some((one) => one.name === name && one.state !== 'waiting');
+  return hasStarted('reboot') || (reported.generation === 'legacy' && hasStarted('install'));
 }
 
-function getObservedProgress(watched: Watched): OwnWatch {
+function getObservedProgress(watched: StepRowContext): ObservedProgress {
   const { seen, turn, told: reported } = watched;
   const { before, seen: now } = turn.own;
   const isBootReported = reported?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
@@ -64,7 +65,7 @@ function getObservedProgress(watched: Watched): OwnWatch {
   const isRunning = isBooted && ((seen?.runningAt ?? null) !== null || now?.stage === 'running');
   const isBack = isBooted || isBootReported;
   return {
-    isDown: isAway && !isBooted && mayGoDown(watched),
+    isDown: isAway && !isBooted && isDowntimeExpected(watched),
     isBooted,
     isRunning,
     areServicesUp: isRunning && now?.servicesDown?.length === 0,
@@ -72,23 +73,26 @@ function getObservedProgress(watched: Watched): OwnWatch {
   };
 }
 
-type OwnState = Extract<ProgressState, 'running' | 'done'>;
+type ObservedRowState = Extract<ProgressState, 'running' | 'done'>;
 
-const stateFrom = (isDone: boolean, isOn: boolean): OwnState | null => {
+const toObservedRowState = (isDone: boolean, isOn: boolean): ObservedRowState | null => {
   if (isDone) return 'done';
   return isOn ? 'running' : null;
 };
 
 /** Returns null if the observations say nothing about this row. */
-function ownState(name: RowName, watch: OwnWatch): OwnState | null {
+function getObservedRowState(name: StepRowName, watch: ObservedProgress): ObservedRowState | null {
   const { isDown, isBooted, isRunning, areServicesUp, isUncordoned } = watch;
-  if (name === 'down') return stateFrom(isBooted, isDown);
-  if (name === 'boot') return stateFrom(isRunning, isBooted);
-  if (name === 'services') return stateFrom(areServicesUp, isRunning);
-  return name === 'uncordon' ? stateFrom(areServicesUp && isUncordoned, false) : null;
+  if (name === 'down') return toObservedRowState(isBooted, isDown);
+  if (name === 'boot') return toObservedRowState(isRunning, isBooted);
+  if (name === 'services') return toObservedRowState(areServicesUp, isRunning);
+  return name === 'uncordon' ? toObservedRowState(areServicesUp && isUncordoned, false) : null;
 }
 
-function ownTimes(name: RowName, seen: NodeMilestoneTimes | null): Pick<StepRow, 'startedAt' | 'endedAt'> {
+function getObservedRowTimes(
+  name: StepRowName,
+  seen: NodeMilestoneTimes | null,
+): Pick<StepRow, 'startedAt' | 'endedAt'> {
   const { downAt = null, bootedAt = null, runningAt = null } = seen ?? {};
   if (name === 'down') return { startedAt: downAt, endedAt: bootedAt };
   if (name === 'boot') return { startedAt: bootedAt, endedAt: runningAt };
@@ -96,10 +100,10 @@ function ownTimes(name: RowName, seen: NodeMilestoneTimes | null): Pick<StepRow,
 }
 
 /** A row that talosctl reports as done is kept. For other rows, the node itself is the better source. */
-function overlaid(row: StepRow, watch: OwnWatch, seen: NodeMilestoneTimes | null): StepRow {
-  const own = ownState(row.name, watch);
+function mergeObservedState(row: StepRow, watch: ObservedProgress, seen: NodeMilestoneTimes | null): StepRow {
+  const own = getObservedRowState(row.name, watch);
   if (own === null || row.state === 'done' || row.state === own) return row;
-  const { startedAt, endedAt } = ownTimes(row.name, seen);
+  const { startedAt, endedAt } = getObservedRowTimes(row.name, seen);
   const isDone = own === 'done';
   return {
     ...row,
@@ -111,24 +115,29 @@ function overlaid(row: StepRow, watch: OwnWatch, seen: NodeMilestoneTimes | null
 }
 
 /** These steps are over once the node goes down or comes back. That cannot be inferred for the others. */
-const endedByBoot: readonly RowName[] = ['stop', 'reboot', 'down'];
+const rowsEndedByBoot: readonly StepRowName[] = ['stop', 'reboot', 'down'];
 
 /** A step that the node has already passed cannot still be running. */
-function passed(row: StepRow, seen: NodeMilestoneTimes | null): StepRow {
+function markRowPassed(row: StepRow, seen: NodeMilestoneTimes | null): StepRow {
   const endedAt = row.endedAt ?? seen?.downAt ?? seen?.bootedAt ?? null;
   if (row.state === 'waiting') return { ...row, state: 'not seen' };
   const isCutOff = row.state === 'not seen' && row.startedAt !== null;
-  const hasEnded = endedByBoot.includes(row.name) && (row.state === 'running' || isCutOff);
+  const hasEnded = rowsEndedByBoot.includes(row.name) && (row.state === 'running' || isCutOff);
   if (hasEnded) return { ...row, state: 'done', endedAt: seen?.downAt ?? endedAt };
   return row.state === 'running' ? { ...row, state: 'not seen', endedAt } : row;
 }
 
-function verifyRow(row: StepRow, { turn, step, seen, told: reported }: Watched, watch: OwnWatch): StepRow {
+function buildVerifyRow(
+  row: StepRow,
+  { turn, step, seen, told: reported }: StepRowContext,
+  watch: ObservedProgress,
+): StepRow {
   const { condition, state, reasons } = turn.own;
   const times = { startedAt: seen?.bootedAt ?? null, endedAt: seen?.verifiedAt ?? null };
-  const isAsWanted =
-    condition === kinds[turn.task.kind].wanted || (step.action === 'rollback' && condition === 'rolled back');
-  if (isAsWanted) return { ...row, ...times, state: 'done' };
+  const isAsExpected =
+    condition === stepDefinitionByKind[turn.task.kind].wanted ||
+    (step.action === 'rollback' && condition === 'rolled back');
+  if (isAsExpected) return { ...row, ...times, state: 'done' };
   const words = reasons.length > 0 ? reasons.join('; ') : null;
   const isPastServices = reported?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
   // For a machine that stays down, other members still report whether its etcd member left.
@@ -139,56 +148,58 @@ function verifyRow(row: StepRow, { turn, step, seen, told: reported }: Watched, 
 }
 
 /** A node that was never drained is never uncordoned. */
-function isNeverDrained({ told: reported }: Watched, { isBooted }: OwnWatch): boolean {
+function isNeverDrained({ told: reported }: StepRowContext, { isBooted }: ObservedProgress): boolean {
   const drain = reported?.steps.find(({ name }) => name === 'drain');
   return isBooted && drain !== undefined && ['waiting', 'not seen'].includes(drain.state) && !drain.startedAt;
 }
 
-function withOwnWatch(all: readonly StepRow[], watched: Watched): readonly StepRow[] {
+function withObservedProgress(all: readonly StepRow[], watched: StepRowContext): readonly StepRow[] {
   const watch = getObservedProgress(watched);
   const isSkipped = ({ name, state }: StepRow): boolean =>
     name === 'uncordon' && state === 'waiting' && isNeverDrained(watched, watch);
   const rows = all.filter((row) => !isSkipped(row));
   const { seen } = watched;
-  const far = rows.findLastIndex(({ name }) => name !== 'uncordon' && ownState(name, watch) !== null);
+  const furthestIndex = rows.findLastIndex(
+    ({ name }) => name !== 'uncordon' && getObservedRowState(name, watch) !== null,
+  );
   return rows.map((row, index) => {
-    if (row.name === 'verify') return verifyRow(row, watched, watch);
-    const own = overlaid(row, watch, seen);
-    return index < far ? passed(own, seen) : own;
+    if (row.name === 'verify') return buildVerifyRow(row, watched, watch);
+    const own = mergeObservedState(row, watch, seen);
+    return index < furthestIndex ? markRowPassed(own, seen) : own;
   });
 }
 
-interface Work {
+interface StepActivity {
   readonly isAtWork: boolean;
-  readonly step: Step;
+  readonly step: StepAttempt;
 }
 
 /** These steps follow automatically once the node is back, so the next one counts as running. */
-const followsBoot: readonly RowName[] = ['boot', 'services', 'uncordon', 'verify'];
+const rowsAfterBoot: readonly StepRowName[] = ['boot', 'services', 'uncordon', 'verify'];
 
-const ended = (row: StepRow): StepRow => (row.state === 'running' ? { ...row, state: 'not seen' } : row);
+const stopRunningRow = (row: StepRow): StepRow => (row.state === 'running' ? { ...row, state: 'not seen' } : row);
 
 /** `talosctl rollback` exits immediately, and the node reboots afterwards. */
-function isRollbackOn({ name, state }: StepRow, { action, end }: Step): boolean {
-  return action === 'rollback' && isCodeZero(end) && name === 'reboot' && state !== 'done';
+function isRollbackRebooting({ name, state }: StepRow, { action, end }: StepAttempt): boolean {
+  return action === 'rollback' && isSuccessfulExit(end) && name === 'reboot' && state !== 'done';
 }
 
 /** Returns -1 if no row is running. */
-function runningIndex(rows: readonly StepRow[], step: Step): number {
+function findRunningRowIndex(rows: readonly StepRow[], step: StepAttempt): number {
   const running = rows.findIndex(({ state }) => state === 'running');
   if (running >= 0) return running;
-  const rollback = rows.findIndex((row) => isRollbackOn(row, step));
+  const rollback = rows.findIndex((row) => isRollbackRebooting(row, step));
   const isRebootSeen = rows.some(({ name, state }) => name === 'down' && state !== 'waiting');
   if (rollback >= 0 && !isRebootSeen) return rollback;
   const isBack = rows.some(({ name, state }) => name === 'down' && state === 'done');
   const next = rows.findIndex(({ state }) => state === 'waiting');
-  return isBack && followsBoot.includes(rows[next]?.name ?? 'pull') ? next : -1;
+  return isBack && rowsAfterBoot.includes(rows[next]?.name ?? 'pull') ? next : -1;
 }
 
 /** While the node is in progress, only the first row that talosctl or the node shows as running stays running. */
-function oneRunning(rows: readonly StepRow[], { isAtWork, step }: Work): readonly StepRow[] {
-  if (!isAtWork) return rows.map(ended);
-  const at = runningIndex(rows, step);
+function withSingleRunningRow(rows: readonly StepRow[], { isAtWork, step }: StepActivity): readonly StepRow[] {
+  if (!isAtWork) return rows.map(stopRunningRow);
+  const at = findRunningRowIndex(rows, step);
   return rows.map((row, index) => {
     if (index !== at) return row.state === 'running' ? { ...row, state: 'waiting' } : row;
     const startedAt = row.startedAt ?? rows[index - 1]?.endedAt ?? null;
@@ -204,10 +215,10 @@ interface NodeStepsInput {
 }
 
 /** Returns the steps that talosctl is expected to report, for use before it has printed any. */
-const getExpectedStepNames = ({ action, command: { command } }: Step): readonly StepName[] =>
+const getExpectedStepNames = ({ action, command: { command } }: StepAttempt): readonly ProgressStepName[] =>
   getProgressStepNames(getCommandTraits(action, command));
 
-const waiting = (name: StepRow['name']): StepRow => ({
+const createWaitingRow = (name: StepRow['name']): StepRow => ({
   name,
   state: 'waiting',
   words: null,
@@ -215,8 +226,12 @@ const waiting = (name: StepRow['name']): StepRow => ({
   endedAt: null,
 });
 
-function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedProgress | null): readonly StepRow[] {
-  const all: readonly StepRow[] = reported?.steps ?? getExpectedStepNames(step).map(waiting);
+function buildReportedRows(
+  { node, own }: CurrentStep,
+  step: StepAttempt,
+  reported: ReportedProgress | null,
+): readonly StepRow[] {
+  const all: readonly StepRow[] = reported?.steps ?? getExpectedStepNames(step).map(createWaitingRow);
   // The command is the same for all nodes, but a worker has no etcd to leave.
   const rows = all.filter(({ name }) => name !== 'leave' || node.role !== 'worker');
   const names = rows.map(({ name }) => name);
@@ -226,24 +241,24 @@ function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedPr
     names.includes('drain') &&
     !names.includes('uncordon') &&
     own.before?.cordoned === false;
-  return [...rows, ...(isUncordonOwn ? [waiting('uncordon')] : []), waiting('verify')];
+  return [...rows, ...(isUncordonOwn ? [createWaitingRow('uncordon')] : []), createWaitingRow('verify')];
 }
 
 /**
  * Combines talosctl's report with the observations of the current node. At most one row is running, and none once the
  * step is over. The list is empty if nothing was started on the node.
  */
-export function nodeSteps({ state, step: followed, milestones: sightings }: NodeStepsInput): readonly StepRow[] {
+export function buildNodeStepRows({ state, step: followed, milestones }: NodeStepsInput): readonly StepRow[] {
   const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step || turn.own.starts === 0) return [];
   const reported = followed?.ticket === step.ticket ? followed.told : null;
-  const seen = sightings?.address === turn.node.address ? sightings : null;
-  const watched = withOwnWatch(buildReportedRows(turn, step, reported), { turn, step, told: reported, seen });
-  return oneRunning(watched, { isAtWork: turn.own.state === 'working', step });
+  const seen = milestones?.address === turn.node.address ? milestones : null;
+  const watched = withObservedProgress(buildReportedRows(turn, step, reported), { turn, step, told: reported, seen });
+  return withSingleRunningRow(watched, { isAtWork: turn.own.state === 'working', step });
 }
 
 /** Classifies the current step by what determines its typical duration. */
 export function getStepDurationKind({ action, plan }: RunState): 'reboot' | 'image' | 'setting' {
-  if (actions[action].takesDown) return 'reboot';
-  return upgradeIn(plan.task) === null ? 'setting' : 'image';
+  if (infoByAction[action].takesDown) return 'reboot';
+  return getKubeUpgrade(plan.task) === null ? 'setting' : 'image';
 }

@@ -1,28 +1,28 @@
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import { getNodeIdentity } from '../machine.ts';
 import { getMinorVersion } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import { getKubernetesVersion, isControlPlane } from '../node-facts.ts';
 import type { PowerPlan } from '../power/types.ts';
-import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
-import type { Survey } from '../preflight/survey.ts';
+import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePlan } from '../preflight/plan.ts';
+import type { PlanSurvey } from '../preflight/survey.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
-import { extensionsAfterEdits } from '../schematic-change.ts';
-import { goesBack, partsIn, withoutVariant } from '../upgrade-k8s/images.ts';
+import { applyExtensionEdits } from '../schematic-change.ts';
+import { findChangedKubernetesParts, isKubernetesDowngrade, withoutTagVariant } from '../upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
 import { compareVersions } from '../versions.ts';
 import { buildProblemBaseline } from './final-check.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
-import { isPower, staysAway } from './kinds.ts';
-import { plannedStorage } from './storage-wait.ts';
-import type { PowerStepTask, RunNode, RunPlan, RunState, RunTask } from './types.ts';
+import { isDownAfterTask, isPowerTask } from './kinds.ts';
+import { buildStoragePlan } from './storage-wait.ts';
+import type { PowerStepTask, RunPlan, RunPlanNode, RunState, RunTask } from './types.ts';
 
 /** These settings of a `RunPlan` do not come from the preflight plan. */
-type RunOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
+type RunPlanOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
 
 /** Freezes the plan for a run. Returns null if it is not ready or lacks something that a run needs. */
-export function buildUpgradeRunPlan(plan: Plan, input: PlanInput, options: RunOptions): RunPlan | null {
-  const clusterId = lastValue(input.survey.cluster.clusterId);
+export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options: RunPlanOptions): RunPlan | null {
+  const clusterId = getLastValue(input.survey.cluster.clusterId);
   const { step } = plan;
   if (plan.verdict !== 'ready' || step === null || clusterId === null) return null;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade');
@@ -41,57 +41,57 @@ export function buildUpgradeRunPlan(plan: Plan, input: PlanInput, options: RunOp
     gateRetries,
     overridden: listOverriddenReasons(plan),
     etcdMinor: getEtcdMinorChange(step, input.releases),
-    controlPlanesStaying: plan.nodes.filter((node) => staysBehind(node, step)).length,
+    controlPlanesStaying: plan.nodes.filter((node) => isStayingOnOldEtcd(node, step)).length,
     afterwards: [],
     baseline: buildProblemBaseline(input),
-    ...plannedStorage(input),
+    ...buildStoragePlan(input),
   };
 }
 
-function toRunNode({ image, command, from, to, ...node }: NodePlan, input: PlanInput): RunNode | null {
+function toRunNode({ image, command, from, to, ...node }: NodePlan, input: PlanInput): RunPlanNode | null {
   if (!image?.image || !command || from === null || to === null) return null;
   const { address, name, role, confirmation } = node;
   return {
     address,
     name,
-    identity: identityAt(address, input),
+    identity: findNodeIdentity(address, input),
     role,
     fromVersion: from,
     toVersion: to,
     image: image.image,
     schematic: image.schematicAfter,
     extensions: ['kept', 'changed'].includes(image.extensionsAfter)
-      ? extensionsAfterEdits(extensionNames(address, input), image.edits ?? [])
+      ? applyExtensionEdits(listExtensionNames(address, input), image.edits ?? [])
       : [],
     command,
     confirmation,
   };
 }
 
-function identityAt(address: string, { nodes }: PlanInput): string | null {
+function findNodeIdentity(address: string, { nodes }: PlanInput): string | null {
   const node = nodes.find((one) => one.address === address);
   return node ? getNodeIdentity(node) : null;
 }
 
 /** Versions are left out because a new Talos brings different ones. */
-function extensionNames(address: string, { nodes }: PlanInput): readonly string[] {
+function listExtensionNames(address: string, { nodes }: PlanInput): readonly string[] {
   const node = nodes.find((one) => one.address === address);
-  return (node && lastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
+  return (node && getLastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
 }
 
-function listOverriddenReasons({ checks }: Pick<Plan, 'checks'>): readonly string[] {
+function listOverriddenReasons({ checks }: Pick<UpgradePlan, 'checks'>): readonly string[] {
   const findings = checks.flatMap((check) => check.findings);
   return findings.filter(({ isOverridden }) => isOverridden).map(({ reason }) => reason);
 }
 
-function getEtcdMinorChange({ etcd, from, to }: TalosStep, releases: ReleaseTable): RunPlan['etcdMinor'] {
+function getEtcdMinorChange({ etcd, from, to }: TalosUpgradeStep, releases: ReleaseTable): RunPlan['etcdMinor'] {
   if (etcd) return 'changes';
   const isKnown = [from, to].every((version) => findRelease(releases, version)?.etcd);
   return isKnown ? 'same' : 'not known';
 }
 
 /** Whether the node is a control plane that is left out of the run and is sure to keep the old etcd. */
-function staysBehind({ part, role, from }: NodePlan, step: TalosStep): boolean {
+function isStayingOnOldEtcd({ part, role, from }: NodePlan, step: TalosUpgradeStep): boolean {
   if (part !== 'left out' || role !== 'controlplane' || from === null) return false;
   return compareVersions(from, step.to) < 0 && hasOldEtcd(from, step);
 }
@@ -100,25 +100,27 @@ function staysBehind({ part, role, from }: NodePlan, step: TalosStep): boolean {
  * Each component is upgraded on all nodes before the next. In a downgrade the API servers come last, because nothing
  * may be newer than they are. An API server that is down always comes first, because most steps wait for it.
  */
-export function kubernetesSteps<Node extends { readonly address: string }>(
+export function orderKubernetesSteps<Node extends { readonly address: string }>(
   nodes: readonly Node[],
-  survey: Survey,
+  survey: PlanSurvey,
 ): readonly { readonly node: Node; readonly part: KubernetesPart }[] {
   const differencesOn = ({ address }: Node) => {
     const status = survey.changes?.[address];
     return status?.kind === 'ready' ? status.change.differences : [];
   };
-  const isBack = nodes.some((node) => goesBack(differencesOn(node)));
+  const isBack = nodes.some((node) => isKubernetesDowngrade(differencesOn(node)));
   const steps = (isBack ? kubernetesParts.toReversed() : kubernetesParts).flatMap((part) =>
-    nodes.filter((node) => partsIn(differencesOn(node)).includes(part)).map((node) => ({ node, part })),
+    nodes
+      .filter((node) => findChangedKubernetesParts(differencesOn(node)).includes(part))
+      .map((node) => ({ node, part })),
   );
   const repairs = steps.filter(({ node, part }) => part === 'kube-apiserver' && survey.repairs?.includes(node.address));
   return [...repairs, ...steps.filter((step) => !repairs.includes(step))];
 }
 
 /** Returns the patch being upgraded from: the newest running one that is older than `to` and of the same minor. */
-function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefined {
-  const running = nodes.map((node) => withoutVariant(getKubernetesVersion(node) ?? ''));
+function findPreviousPatch(to: string, nodes: readonly NodeRecord[]): string | undefined {
+  const running = nodes.map((node) => withoutTagVariant(getKubernetesVersion(node) ?? ''));
   return running
     .filter(
       (one) =>
@@ -129,34 +131,34 @@ function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefin
 }
 
 /** Whether every control plane stays down, or so many that quorum is lost. */
-function endsService(task: PowerStepTask, nodes: readonly RunNode[], input: PlanInput): boolean {
+function isTakingClusterDown(task: PowerStepTask, nodes: readonly RunPlanNode[], input: PlanInput): boolean {
   const addresses = new Set(nodes.map(({ address }) => address));
   const planes = input.nodes.filter(isControlPlane);
   const isEveryPlane =
     planes.length >= (input.etcd.memberCount ?? 1) && planes.every(({ address }) => addresses.has(address));
-  return staysAway(task) && (isEveryPlane || task.overrides.some(({ check }) => check === 'quorum'));
+  return isDownAfterTask(task) && (isEveryPlane || task.overrides.some(({ check }) => check === 'quorum'));
 }
 
 /** Freezes the plan for a run. Returns null if it is not ready or the cluster has not been identified. */
-export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOptions): RunPlan | null {
-  const clusterId = lastValue(input.survey.cluster.clusterId);
+export function buildPowerRunPlan(plan: PowerPlan, input: PlanInput, options: RunPlanOptions): RunPlan | null {
+  const clusterId = getLastValue(input.survey.cluster.clusterId);
   const { task, overrides } = plan.request;
   if (plan.verdict !== 'ready' || clusterId === null) return null;
-  const nodes = plan.nodes.flatMap((node): readonly RunNode[] => {
+  const nodes = plan.nodes.flatMap((node): readonly RunPlanNode[] => {
     const { address, name, role, version, command, confirmation } = node;
     if (version === null || !command) return [];
     const target = { fromVersion: version, toVersion: version, image: null, schematic: null, extensions: [] };
-    const identity = identityAt(address, input);
+    const identity = findNodeIdentity(address, input);
     return [{ address, name, identity, role, ...target, command, confirmation }];
   });
   if (nodes.length < plan.nodes.length) return null;
   const findings = plan.checks.flatMap((check) => check.findings);
   const upgrade = task.kind === 'apply' ? task.upgrade : undefined;
-  const from = upgrade && patchBefore(upgrade.to, input.nodes);
+  const from = upgrade && findPreviousPatch(upgrade.to, input.nodes);
   const whole = task.kind === 'apply' && upgrade && from ? { ...task, upgrade: { ...upgrade, from } } : task;
   const shared = { task: { ...whole, overrides }, step: null };
   // If the machine stays down, there is no need for a soak time or a gate.
-  const { soak, gateCommand, gateRetries } = staysAway(shared.task)
+  const { soak, gateCommand, gateRetries } = isDownAfterTask(shared.task)
     ? { soak: 0, gateCommand: null, gateRetries: 0 }
     : options;
   return {
@@ -166,7 +168,7 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
     choices: input.choices,
     nodes:
       task.kind === 'apply' && upgrade
-        ? kubernetesSteps(nodes, input.survey).map(({ node, part }) => ({
+        ? orderKubernetesSteps(nodes, input.survey).map(({ node, part }) => ({
             ...node,
             task: { ...task, upgrade: { ...upgrade, part }, overrides },
           }))
@@ -178,28 +180,28 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
     etcdMinor: 'same',
     controlPlanesStaying: 0,
     afterwards: plan.afterwards,
-    ...(!endsService(shared.task, nodes, input) && { baseline: buildProblemBaseline(input) }),
-    ...plannedStorage(input),
+    ...(!isTakingClusterDown(shared.task, nodes, input) && { baseline: buildProblemBaseline(input) }),
+    ...buildStoragePlan(input),
   };
 }
 
 /** The machine may have come back with another address from DHCP. */
-function addressNow({ address, identity }: RunNode, nodes: readonly NodeRecord[]): string {
+function findCurrentAddress({ address, identity }: RunPlanNode, nodes: readonly NodeRecord[]): string {
   const isIt = (node: NodeRecord): boolean => getNodeIdentity(node) === identity;
-  const there = nodes.find((node) => node.address === address);
-  if (identity === null || (there && isIt(there))) return address;
+  const relocate = nodes.find((node) => node.address === address);
+  if (identity === null || (relocate && isIt(relocate))) return address;
   return nodes.find(isIt)?.address ?? address;
 }
 
-export function nodeNow(node: RunNode, nodes: readonly NodeRecord[]): RunNode {
-  const address = addressNow(node, nodes);
+export function withCurrentAddress(node: RunPlanNode, nodes: readonly NodeRecord[]): RunPlanNode {
+  const address = findCurrentAddress(node, nodes);
   return address === node.address ? node : { ...node, address };
 }
 
 /** Returns a copy. The run itself keeps the planned addresses, because they are the keys of its journal. */
-export function runNow(run: RunState, nodes: readonly NodeRecord[]): RunState {
+export function withCurrentAddresses(run: RunState, nodes: readonly NodeRecord[]): RunState {
   const { plan } = run;
-  const now = plan.nodes.map((node) => nodeNow(node, nodes));
+  const now = plan.nodes.map((node) => withCurrentAddress(node, nodes));
   const moved = new Map(
     now.flatMap(({ address }, index) => {
       const before = plan.nodes[index]?.address ?? address;
@@ -207,12 +209,12 @@ export function runNow(run: RunState, nodes: readonly NodeRecord[]): RunState {
     }),
   );
   if (moved.size === 0) return run;
-  const there = <T extends { readonly address: string | null }>(one: T): T => ({
+  const relocate = <T extends { readonly address: string | null }>(one: T): T => ({
     ...one,
     address: moved.get(one.address ?? '') ?? one.address,
   });
   const movedTask = (task: RunTask): RunTask =>
-    isPower(task) ? { ...task, overrides: task.overrides.map(there) } : task;
+    isPowerTask(task) ? { ...task, overrides: task.overrides.map(relocate) } : task;
   const { task, choices } = plan;
   return {
     ...run,
@@ -220,7 +222,7 @@ export function runNow(run: RunState, nodes: readonly NodeRecord[]): RunState {
       ...plan,
       nodes: now.map((node) => (node.task ? { ...node, task: movedTask(node.task) } : node)),
       task: movedTask(task),
-      choices: { ...choices, overrides: choices.overrides.map(there) },
+      choices: { ...choices, overrides: choices.overrides.map(relocate) },
     },
   };
 }

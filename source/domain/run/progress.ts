@@ -1,10 +1,10 @@
-import type { Action, Installed, StepEnd } from './types.ts';
+import type { InstallStatus, RunAction, TalosctlExit } from './types.ts';
 
 /** talosctl 1.13 and newer drives an upgrade itself. Before that, and with `--legacy`, the node's machined does. */
-export type Generation = 'client-driven' | 'legacy';
+export type UpgradeDriver = 'client-driven' | 'legacy';
 
 /** Which of these steps exist, and in what order, depends on the `UpgradeDriver`. */
-export type StepName =
+export type ProgressStepName =
   | 'pull'
   | 'install'
   | 'drain'
@@ -24,7 +24,7 @@ export type StepName =
 export type ProgressState = 'waiting' | 'running' | 'done' | 'failed' | 'not seen';
 
 export interface ProgressStep {
-  readonly name: StepName;
+  readonly name: ProgressStepName;
   readonly state: ProgressState;
   /** This is talosctl's last message about the step, as one short line. */
   readonly words: string | null;
@@ -34,7 +34,7 @@ export interface ProgressStep {
 }
 
 /** This pod is being evicted but has not gone yet. */
-export interface Eviction {
+export interface PendingEviction {
   readonly namespace: string;
   readonly name: string;
   /** This is the time of the first eviction attempt, in ms. */
@@ -68,10 +68,10 @@ export interface ReportedProblem {
 
 /** This is what talosctl reports about an upgrade or reboot. None of it is verified. */
 export interface ReportedProgress {
-  readonly generation: Generation;
+  readonly generation: UpgradeDriver;
   readonly steps: readonly ProgressStep[];
   /** These pods delay the drain, longest first. A legacy drain by the node itself does not name them. */
-  readonly evictions: readonly Eviction[];
+  readonly evictions: readonly PendingEviction[];
   readonly problems: readonly ReportedProblem[];
   /** talosctl prints "post check passed" once the boot id has changed and the node is ready, even after a rollback. */
   readonly isPostCheckPassed: boolean;
@@ -80,40 +80,40 @@ export interface ReportedProgress {
 }
 
 /** These traits of a talosctl command determine how its output is parsed. */
-export interface FollowedCommand {
+export interface CommandTraits {
   readonly action: 'upgrade' | 'reboot' | 'shutdown' | 'reset' | 'apply';
-  readonly generation: Generation;
+  readonly generation: UpgradeDriver;
   /** This is true if talosctl drains, or the node does for a shutdown or reset. A legacy upgrade drains regardless. */
   readonly isDrained: boolean;
 }
 
-const comingBack: readonly StepName[] = ['reboot', 'down', 'boot', 'services'];
+const rebootStepNames: readonly ProgressStepName[] = ['reboot', 'down', 'boot', 'services'];
 
 /** This also covers a reset. Whether the machine boots afterwards depends on what is wiped. */
-function namesOfEnd({ action, isDrained }: FollowedCommand): readonly StepName[] {
-  const drain: readonly StepName[] = isDrained ? ['drain'] : [];
+function getShutdownStepNames({ action, isDrained }: CommandTraits): readonly ProgressStepName[] {
+  const drain: readonly ProgressStepName[] = isDrained ? ['drain'] : [];
   if (action === 'shutdown') return [...drain, 'stop', 'down'];
   return [...drain, ...(isDrained ? (['leave'] as const) : []), 'stop', 'wipe', 'down'];
 }
 
 /** Returns the steps of a command in the order in which they happen. */
-export function getProgressStepNames(command: FollowedCommand): readonly StepName[] {
+export function getProgressStepNames(command: CommandTraits): readonly ProgressStepName[] {
   const { action, generation, isDrained } = command;
-  if (action === 'shutdown' || action === 'reset') return namesOfEnd(command);
+  if (action === 'shutdown' || action === 'reset') return getShutdownStepNames(command);
   // An apply takes only a moment, so it has no steps.
   if (action === 'apply') return [];
   if (generation === 'legacy') {
-    return action === 'reboot' ? comingBack : ['pull', 'drain', 'stop', 'install', ...comingBack];
+    return action === 'reboot' ? rebootStepNames : ['pull', 'drain', 'stop', 'install', ...rebootStepNames];
   }
-  const before: readonly StepName[] = action === 'upgrade' ? ['pull', 'install'] : [];
-  return isDrained ? [...before, 'drain', ...comingBack, 'uncordon'] : [...before, ...comingBack];
+  const before: readonly ProgressStepName[] = action === 'upgrade' ? ['pull', 'install'] : [];
+  return isDrained ? [...before, 'drain', ...rebootStepNames, 'uncordon'] : [...before, ...rebootStepNames];
 }
 
 /**
  * Only a talosctl that drives the upgrade itself is given a drain flag (preflight/planned-commands.ts), so without one
  * the node drives it. `command` excludes the program, as in a `PlannedCommand`.
  */
-export function getCommandTraits(action: Action, command: readonly string[]): FollowedCommand {
+export function getCommandTraits(action: RunAction, command: readonly string[]): CommandTraits {
   if (action === 'shutdown' || action === 'reset') {
     const isForced = command.includes('--force') || command.includes('--graceful=false');
     return { action, generation: 'legacy', isDrained: !isForced };
@@ -135,40 +135,46 @@ export function getCommandTraits(action: Action, command: readonly string[]): Fo
  * upgrade, the result is `no` if the server refused and unknown otherwise. A rollback returns before the node goes
  * down, so its success proves nothing.
  */
-export function inferInstalled(progress: ReportedProgress, action: Action, end: StepEnd): Installed {
+export function inferInstalled(progress: ReportedProgress, action: RunAction, end: TalosctlExit): InstallStatus {
   const isRefused = progress.problems.some((problem) => problem.isRefusal);
   if (action !== 'upgrade') return isRefused ? 'no' : 'not known';
   const install = getStepState(progress, 'install');
   if (install === 'done') return 'yes';
   if (install === 'failed' || isRefused) return 'no';
-  return progress.generation === 'legacy' ? byNode(progress) : byTalosctl(progress, install, end);
+  return progress.generation === 'legacy'
+    ? inferLegacyInstalled(progress)
+    : inferClientInstalled(progress, install, end);
 }
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
-export function isLostInDrain({ generation, steps }: ReportedProgress, end: StepEnd): boolean {
+export function isInterruptedInDrain({ generation, steps }: ReportedProgress, end: TalosctlExit): boolean {
   const [drain, reboot] = [steps.find(({ name }) => name === 'drain'), steps.find(({ name }) => name === 'reboot')];
-  const isBegun = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
-  return end.kind === 'unknown' && generation === 'client-driven' && isBegun && reboot?.state === 'waiting';
+  const isDraining = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
+  return end.kind === 'unknown' && generation === 'client-driven' && isDraining && reboot?.state === 'waiting';
 }
 
-const getStepState = ({ steps }: ReportedProgress, name: StepName): ProgressState | null =>
+const getStepState = ({ steps }: ReportedProgress, name: ProgressStepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
 /** The node continues without talosctl, so only a failure in an earlier step proves that nothing was installed. */
-function byNode(progress: ReportedProgress): Installed {
-  const before: readonly StepName[] = ['pull', 'drain', 'stop'];
+function inferLegacyInstalled(progress: ReportedProgress): InstallStatus {
+  const before: readonly ProgressStepName[] = ['pull', 'drain', 'stop'];
   return before.some((name) => getStepState(progress, name) === 'failed') ? 'no' : 'not known';
 }
 
 /** talosctl runs the steps itself and never drains or reboots before the installation is done. */
-function byTalosctl({ steps }: ReportedProgress, install: ProgressState | null, end: StepEnd): Installed {
+function inferClientInstalled(
+  { steps }: ReportedProgress,
+  install: ProgressState | null,
+  end: TalosctlExit,
+): InstallStatus {
   const at = steps.findIndex(({ name }) => name === 'install');
   // An uncordon also follows a failure.
   const later = steps.slice(at + 1).filter(({ name }) => name !== 'uncordon');
-  if (later.some(hasBegun)) return 'yes';
+  if (later.some(hasStepStarted)) return 'yes';
   // talosctl reported the failure before requesting the installation. With an unknown exit code, output may be lost.
   const hasFailedBefore = install === 'waiting' && end.kind === 'code' && end.code !== 0;
   return hasFailedBefore ? 'no' : 'not known';
 }
 
-const hasBegun = ({ state, startedAt }: ProgressStep): boolean => state !== 'waiting' && startedAt !== null;
+const hasStepStarted = ({ state, startedAt }: ProgressStep): boolean => state !== 'waiting' && startedAt !== null;

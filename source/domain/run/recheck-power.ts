@@ -1,35 +1,36 @@
-import { lastValue } from '../loaded.ts';
-import { getMinorVersion, isFrom } from '../minors.ts';
-import { type NodeRecord, type Role, roleOfNode } from '../node.ts';
-import { getTalosVersion, memberOn } from '../node-facts.ts';
-import { rebootOfStaged } from '../power/apply.ts';
-import { makePowerPlan } from '../power/make-power-plan.ts';
+import { getLastValue } from '../loaded.ts';
+import { getMinorVersion, isAtLeastMinor } from '../minors.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
+import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
+import { stagedRebootTask } from '../power/apply.ts';
+import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
-import { meanwhile } from '../preflight/availability.ts';
+import { describeAvailability } from '../preflight/availability.ts';
 import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
-import { pendingOrUnknown } from '../preflight/pending.ts';
-import type { Check, Plan, PlanInput } from '../preflight/plan.ts';
-import { commandOn, programFor } from '../preflight/planned-commands.ts';
+import { checkSurveyPendingConfig } from '../preflight/pending.ts';
+import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
+import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
-import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
+import { findDefaultVersionChanges, pinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBeforeStep, getCordonState } from './cordons.ts';
 import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
-import type { Turn } from './kinds/kind.ts';
+import type { CurrentStep } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
-import { staysAway } from './kinds.ts';
-import type { Action, PendingConfirmation, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
+import { isDownAfterTask } from './kinds.ts';
+import type { PendingConfirmation, PowerStepTask, RunAction, RunPlanNode, RunState, RunTask } from './types.ts';
 
 /** Overridden blockers count as warnings. */
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
 
-export const sentence = ({ reason, remedy }: Finding): string => (remedy === null ? reason : `${reason}; ${remedy}`);
+export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
+  remedy === null ? reason : `${reason}; ${remedy}`;
 
-function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Action): readonly string[] {
+function describeConfigAfterReboot({ nodes, at }: RunState, task: RunTask, action: RunAction): readonly string[] {
   if (task.kind !== 'apply' || action !== 'reboot') return [];
   return nodes[at]?.condition === 'staged'
     ? ['Its new configuration is staged, and takes effect with this reboot.']
@@ -37,20 +38,20 @@ function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Acti
 }
 
 /** Nodes that stay down degrade the storage on purpose, and the plan has already assessed their combined loss. */
-const isJudgedWhole = ({ plan }: RunState, task: RunTask, { id }: PowerCheck): boolean =>
-  id === 'storage' && staysAway(task) && plan.nodes.length > 1;
+const isAssessedForWholeRun = ({ plan }: RunState, task: RunTask, { id }: PowerCheck): boolean =>
+  id === 'storage' && isDownAfterTask(task) && plan.nodes.length > 1;
 
-const asWarning = (check: PowerCheck): PowerCheck => ({
+const downgradeToWarning = (check: PowerCheck): PowerCheck => ({
   ...check,
   status: check.status === 'blocked' ? 'warning' : check.status,
   findings: check.findings.map((one) => ({ ...one, status: 'warning' })),
 });
 
-export interface RecheckQuestion extends Turn {
+export interface RecheckContext extends CurrentStep {
   readonly run: RunState;
   readonly input: PlanInput;
   /** This plan covers only the current node. */
-  readonly plan: Plan;
+  readonly plan: UpgradePlan;
   readonly bootId: string | null;
 }
 
@@ -58,7 +59,7 @@ export interface RecheckQuestion extends Turn {
 export type RunCheck = Check | PowerCheck;
 
 /** This result is passed on in the `checked` event. */
-export interface Rechecked {
+export interface RecheckResult {
   /** Each sentence is one reason why the step must not start. */
   readonly blocked: readonly string[];
   readonly found: PendingConfirmation | null;
@@ -71,21 +72,23 @@ export interface Rechecked {
  * except for Kubernetes, which may never respond and only causes a warning.
  * @param bootId - the node's boot id as just read, or null if reading failed
  */
-export function recheckPower(
+export function recheckPowerStep(
   run: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   task: PowerStepTask,
-  action: Action,
+  action: RunAction,
   input: PlanInput,
   bootId: string | null,
-): Rechecked {
-  const { overrides, ...ofTask } = task;
-  const wanted = ofTask.kind === 'apply' && action === 'reboot' ? rebootOfStaged : ofTask;
-  const request = { task: wanted, addresses: [node.address], overrides };
-  const plan = makePowerPlan(input, request, listNodesTakenDown(run, input.etcd));
+): RecheckResult {
+  const { overrides, ...baseTask } = task;
+  const requestedTask = baseTask.kind === 'apply' && action === 'reboot' ? stagedRebootTask : baseTask;
+  const request = { task: requestedTask, addresses: [node.address], overrides };
+  const plan = buildPowerPlan(input, request, listNodesTakenDown(run, input.etcd));
   const [planned] = plan.nodes;
   const record = input.nodes.find(({ address }) => address === node.address);
-  const checks = plan.checks.map((check) => (isJudgedWhole(run, task, check) ? asWarning(check) : check));
+  const checks = plan.checks.map((check) =>
+    isAssessedForWholeRun(run, task, check) ? downgradeToWarning(check) : check,
+  );
   const findings = checks.flatMap((check) => check.findings);
   const isCordonKnown = record !== undefined && getCordonState(input, record) !== undefined;
   const before = record ? captureStateBeforeStep(input, record, bootId) : null;
@@ -94,7 +97,7 @@ export function recheckPower(
   const isLastNow = planned?.confirmation === 'cluster' && node.confirmation !== 'cluster';
   return {
     blocked: [
-      ...findings.filter((one) => !isWarning(one)).map(sentence),
+      ...findings.filter((one) => !isWarning(one)).map(formatFindingWithRemedy),
       ...new Set(reading.filter((one) => !isUnknown(one)).map(({ summary }) => `still ${summary}`)),
       ...(isLastNow ? [`${node.name} is now the last control plane; abort the run and make a new plan`] : []),
     ],
@@ -103,7 +106,7 @@ export function recheckPower(
         ? {
             before,
             command: planned.command,
-            does: [...configurationAfter(run, task, action), ...planned.does],
+            does: [...describeConfigAfterReboot(run, task, action), ...planned.does],
             meanwhile: planned.meanwhile,
             warnings: [
               ...findings.filter(isWarning).map(({ reason }) => reason),
@@ -116,38 +119,38 @@ export function recheckPower(
   };
 }
 
-type Restart = Extract<Action, 'reboot' | 'rollback'>;
+type RestartAction = Extract<RunAction, 'reboot' | 'rollback'>;
 
-interface Restarted extends RecheckQuestion {
+interface RestartContext extends RecheckContext {
   readonly record: NodeRecord;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
 }
 
 /** Checks a node before a reboot or rollback. It may be unhealthy itself, but the other members must keep quorum. */
-export function recheckRestart(question: RecheckQuestion, action: Restart): Rechecked {
-  const { node, input } = question;
+export function recheckRestart(context: RecheckContext, action: RestartAction): RecheckResult {
+  const { node, input } = context;
   const record = input.nodes.find(({ address }) => address === node.address);
   if (!record) {
     return { blocked: [`${node.name} is no longer a node of this cluster`], found: null, checks: [] };
   }
-  const restarted: Restarted = { ...question, record, role: roleOfNode(record) ?? node.role };
-  const etcd = checkEtcdForRestart(restarted);
-  const own = [...findSessionBlockers(input), ...findNodeBlockers(restarted, action)];
+  const restart: RestartContext = { ...context, record, role: getNodeRole(record) ?? node.role };
+  const etcd = checkEtcdForRestart(restart);
+  const own = [...findSessionBlockers(input), ...findNodeBlockers(restart, action)];
   const blocked = [
     ...own,
     ...withoutNulls(etcd.unknown, etcd.breaks),
-    ...apiServerBlockers(restarted),
-    ...(action === 'rollback' ? [...findRollbackBlockers(restarted), ...findKubeDowngradeBlockers(restarted)] : []),
+    ...findApiServerBlockers(restart),
+    ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
   ];
   return {
     blocked,
-    found: buildRestartConfirmation(restarted, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
+    found: buildRestartConfirmation(restart, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
     checks: [],
   };
 }
 
-function apiServerBlockers({ run, node, input, role }: Restarted): readonly string[] {
-  const servers = lastValue(input.survey.cluster.apiServers) ?? [];
+function findApiServerBlockers({ run, node, input, role }: RestartContext): readonly string[] {
+  const servers = getLastValue(input.survey.cluster.apiServers) ?? [];
   return role === 'worker' ? [] : withoutNulls(findApiServerBlocker(run, node, input.etcd, servers));
 }
 
@@ -158,33 +161,33 @@ function findSessionBlockers({ readOnly, trouble }: PlanInput): readonly string[
   return [...(readOnly ? ['this session is read-only'] : []), ...(trouble ? [trouble.message] : [])];
 }
 
-const runNodeRules = ({ record, node, input }: Restarted): readonly Finding[] => [
+const runNodeRules = ({ record, node, input }: RestartContext): readonly Finding[] => [
   ...checkStage(record, input.now, repairPolicy),
   ...checkEndpoints(input, [node], repairPolicy).findings,
 ];
 
 /** A rollback is allowed in stage `booting`, because a node stuck there needs one. */
-function findNodeBlockers(restarted: Restarted, action: Restart): readonly string[] {
-  const { record, node, input } = restarted;
+function findNodeBlockers(restart: RestartContext, action: RestartAction): readonly string[] {
+  const { record, node, input } = restart;
   if (record.contact.state !== 'answering') return [`${node.name} is not responding`];
   const { reading } = checkEndpoints(input, [node], repairPolicy);
   return [
-    ...runNodeRules(restarted)
+    ...runNodeRules(restart)
       .filter((one) => !isWarning(one) && !(action === 'rollback' && one.key === 'stage/booting'))
-      .map(sentence),
+      .map(formatFindingWithRemedy),
     ...(reading === null ? [] : [`still reading ${reading}`]),
     ...(getTalosVersion(record) === null ? [`the Talos version of ${node.name} is unknown`] : []),
   ];
 }
 
 /** Only this one node goes down, so no earlier losses are counted. */
-function checkEtcdForRestart({ input, record, node, role }: Restarted): EtcdBlockers {
-  const memberId = role === 'worker' ? null : memberOn(record, input.etcd);
+function checkEtcdForRestart({ input, record, node, role }: RestartContext): EtcdBlockers {
+  const memberId = role === 'worker' ? null : findNodeMemberId(record, input.etcd);
   return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
 
 /** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
-function findRollbackBlockers({ run, node, record, role, input }: Restarted): readonly string[] {
+function findRollbackBlockers({ run, node, record, role, input }: RestartContext): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = getTalosVersion(record);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
@@ -203,7 +206,7 @@ function findRollbackBlockers({ run, node, record, role, input }: Restarted): re
   }
   const isOldAround = input.nodes.some((other) => {
     const running = getTalosVersion(other);
-    const isOther = other.address !== address && roleOfNode(other) === 'controlplane';
+    const isOther = other.address !== address && getNodeRole(other) === 'controlplane';
     return isOther && running !== null && hasOldEtcd(running, step);
   });
   return isOldAround
@@ -211,33 +214,33 @@ function findRollbackBlockers({ run, node, record, role, input }: Restarted): re
     : [...elsewhere, 'no other control plane runs the old etcd version, so the old etcd would not start'];
 }
 
-const kubernetesAfterRollback = ({ input, node, record }: Restarted) =>
+const listRollbackKubeChanges = ({ input, node, record }: RestartContext) =>
   getTalosVersion(record) === node.fromVersion
     ? []
-    : defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
+    : findDefaultVersionChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
 /** As with etcd, an API server may return to its old minor only while another control plane still runs that minor. */
-function findKubeDowngradeBlockers(restarted: Restarted): readonly string[] {
-  const { input, node, record } = restarted;
+function findKubeDowngradeBlockers(restart: RestartContext): readonly string[] {
+  const { input, node, record } = restart;
   const isOldAround = input.nodes.some(
     (other) =>
       other !== record &&
-      roleOfNode(other) === 'controlplane' &&
+      getNodeRole(other) === 'controlplane' &&
       getMinorVersion(getTalosVersion(other) ?? '') === getMinorVersion(node.fromVersion),
   );
-  return kubernetesAfterRollback(restarted)
+  return listRollbackKubeChanges(restart)
     .filter(({ kind, parts }) => kind === 'back' && parts.includes('kube-apiserver') && !isOldAround)
-    .map(({ message }) => `${node.name}: ${message}; ${pinImages()}`);
+    .map(({ message }) => `${node.name}: ${message}; ${pinImagesRemedy()}`);
 }
 
 function buildRestartConfirmation(
-  restarted: Restarted,
-  action: Restart,
-  ofEtcd: readonly string[],
-): Rechecked['found'] {
-  const { input, record, role, node, bootId } = restarted;
+  restart: RestartContext,
+  action: RestartAction,
+  etcdWarnings: readonly string[],
+): RecheckResult['found'] {
+  const { input, record, role, node, bootId } = restart;
   const before = captureStateBeforeStep(input, record, bootId);
-  const command = commandOn(input, record, commandFor(restarted, action));
+  const command = planCommandOnNode(input, record, buildRestartArgs(restart, action));
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
   return {
@@ -245,30 +248,30 @@ function buildRestartConfirmation(
     command,
     does: [],
     // Nothing is drained, so no pods move.
-    meanwhile: meanwhile(input.etcd, goingDown, input.nodes, null),
+    meanwhile: describeAvailability(input.etcd, goingDown, input.nodes, null),
     warnings: [
-      ...runNodeRules(restarted)
+      ...runNodeRules(restart)
         .filter(isWarning)
         .map(({ reason }) => reason),
-      ...pendingOrUnknown(input.survey, node).map(({ reason }) => reason),
-      ...ofEtcd,
-      ...listVersionWarnings(restarted, action),
+      ...checkSurveyPendingConfig(input.survey, node).map(({ reason }) => reason),
+      ...etcdWarnings,
+      ...listVersionWarnings(restart, action),
       'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',
     ],
   };
 }
 
 /** 30 minutes is talosctl's default; a rollback does not wait (docs/dev/talos.md, "Reboot, shutdown, reset"). */
-function commandFor({ input, record }: Restarted, action: Restart): readonly string[] {
+function buildRestartArgs({ input, record }: RestartContext, action: RestartAction): readonly string[] {
   if (action === 'rollback') return ['rollback'];
-  const { version } = programFor(getTalosVersion(record), input.survey.cluster.programs);
-  const isNewProgram = isFrom('1.13', lastValue(version)) === true;
+  const { version } = chooseTalosctl(getTalosVersion(record), input.survey.cluster.programs);
+  const isNewProgram = isAtLeastMinor('1.13', getLastValue(version)) === true;
   return ['reboot', '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */
-function listVersionWarnings(restarted: Restarted, action: Restart): readonly string[] {
-  if (action === 'rollback') return kubernetesAfterRollback(restarted).map(({ message }) => message);
-  const check = restarted.plan.checks.find(({ id }) => id === 'etcd-version');
+function listVersionWarnings(restart: RestartContext, action: RestartAction): readonly string[] {
+  if (action === 'rollback') return listRollbackKubeChanges(restart).map(({ message }) => message);
+  const check = restart.plan.checks.find(({ id }) => id === 'etcd-version');
   return check?.findings.map(({ reason }) => reason) ?? [];
 }

@@ -1,61 +1,61 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
-import { bootedAt, freshBoot } from '../on-the-way.ts';
-import { makePowerPlan } from '../power/make-power-plan.ts';
-import type { Check, CheckId, NodePlan, Override, PlanInput } from '../preflight/plan.ts';
-import type { Finding, Survey } from '../preflight/survey.ts';
+import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
+import { buildPowerPlan } from '../power/make-power-plan.ts';
+import type { Check, CheckId, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
+import type { Finding, PlanSurvey } from '../preflight/survey.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
-import { captureStateBeforeStep, getCordonState, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
+import { captureStateBeforeStep, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
-import type { Turn } from './kinds/kind.ts';
-import { isPower } from './kinds.ts';
-import { cordonsLeft } from './left-running.ts';
-import { overridesIn } from './overrides.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { isPowerTask } from './kinds.ts';
+import { getLeftoverCordons } from './left-running.ts';
+import { getActiveOverrides } from './overrides.ts';
 import {
+  formatFindingWithRemedy,
   isWarning,
-  type Rechecked,
-  type RecheckQuestion,
+  type RecheckContext,
+  type RecheckResult,
   type RunCheck,
-  recheckPower,
+  recheckPowerStep,
   recheckRestart,
-  sentence,
 } from './recheck-power.ts';
-import { withoutAwaited } from './storage-wait.ts';
+import { withoutStorageBlockers } from './storage-wait.ts';
 import { getCurrentStep } from './turn.ts';
-import type { Action, RunNode, RunState } from './types.ts';
+import type { RunAction, RunPlanNode, RunState } from './types.ts';
 
 /** A node under repair may fail these checks without blocking another attempt. */
-const repairable: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
+const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
 
 /** These overrides are implied by a retry. They do not come from the user. */
-function repairOverrides({ address }: RunNode): readonly Override[] {
-  return repairable.map((check) => ({ check, address }));
+function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {
+  return checksWaivedOnRetry.map((check) => ({ check, address }));
 }
 
 /** Whether an earlier attempt or step cordoned the node, rather than an administrator. */
-function isOwnCordon(run: RunState, { node, own }: Turn): boolean {
-  return (own.starts > 0 && own.before?.cordoned === false) || cordonsLeft(run).get(node.address) === true;
+function isOwnCordon(run: RunState, { node, own }: CurrentStep): boolean {
+  return (own.starts > 0 && own.before?.cordoned === false) || getLeftoverCordons(run).get(node.address) === true;
 }
 
 /**
  * Leaves out all other nodes and ends the path at this run's step, even if some nodes have already taken it. It also
  * hides what the run itself changed: recent boots, pulled images and a cordon from an earlier attempt.
  */
-function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
+function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): PlanInput {
   const { node, own } = turn;
   const { choices, step } = run.plan;
   const others = input.nodes.filter(({ address }) => address !== node.address);
-  const repairs = own.starts > 0 ? repairOverrides(node) : [];
+  const repairs = own.starts > 0 ? buildRetryOverrides(node) : [];
   const drain = run.failedDrain?.isOverridden ? [{ check: 'drain' as const, address: node.address }] : [];
   const isCordonLeft = isOwnCordon(run, turn);
   return {
     ...input,
     nodes: input.nodes.map((record) => {
       const isOwn = record.address === node.address;
-      const known = hasOwnBoot(run, record, input.now) ? withoutBoot(record) : record;
+      const known = isFreshBootByRun(run, record, input.now) ? withoutBootTime(record) : record;
       return isOwn && isCordonLeft ? withoutCordon(known) : known;
     }),
-    survey: surveyFor(run, node, input, isCordonLeft),
+    survey: buildRecheckSurvey(run, node, input, isCordonLeft),
     choices: {
       ...choices,
       target: { ...choices.target, version: step?.to ?? null },
@@ -68,13 +68,13 @@ function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
 }
 
 /** An older boot is no longer hidden, because its age shows whether the machine is stuck. */
-function hasOwnBoot({ plan, nodes }: RunState, record: NodeRecord, now: number): boolean {
-  const at = bootedAt(record);
-  if (at !== null && now - at >= freshBoot) return false;
+function isFreshBootByRun({ plan, nodes }: RunState, record: NodeRecord, now: number): boolean {
+  const at = getBootTime(record);
+  if (at !== null && now - at >= maxBootDurationMs) return false;
   return plan.nodes.some((node, index) => node.address === record.address && (nodes[index]?.starts ?? 0) > 0);
 }
 
-function surveyFor(run: RunState, node: RunNode, input: PlanInput, isCordonLeft: boolean): Survey {
+function buildRecheckSurvey(run: RunState, node: RunPlanNode, input: PlanInput, isCordonLeft: boolean): PlanSurvey {
   const { survey } = input;
   const others = run.plan.nodes.filter(({ address }) => address !== node.address);
   const pulled = { state: 'pulled' } as const;
@@ -84,16 +84,16 @@ function surveyFor(run: RunState, node: RunNode, input: PlanInput, isCordonLeft:
   const record = input.nodes.find(({ address }) => address === node.address);
   const cluster =
     record && isCordonLeft
-      ? { ...survey.cluster, kubernetes: uncordonedReport(survey.cluster.kubernetes, record) }
+      ? { ...survey.cluster, kubernetes: uncordonInReport(survey.cluster.kubernetes, record) }
       : survey.cluster;
   return { ...survey, cluster, pulls: { ...survey.pulls, ...ours } };
 }
 
-function withoutBoot(record: NodeRecord): NodeRecord {
+function withoutBootTime(record: NodeRecord): NodeRecord {
   const strip = (status: MachineStatus) => ({ ...status, bootMarker: null });
-  const machineStatus = mapped(record.facts.machineStatus, strip);
+  const machineStatus = mapLoaded(record.facts.machineStatus, strip);
   // The services' timestamps would reveal the boot too.
-  const services = mapped(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
+  const services = mapLoaded(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
   return { ...record, facts: { ...record.facts, machineStatus, services } };
 }
 
@@ -102,25 +102,30 @@ function withoutBoot(record: NodeRecord): NodeRecord {
  * @param bootId - the node's boot id as just read, or null if reading failed
  * @throws RangeError if every step is over
  */
-export function recheck(run: RunState, action: Action, cluster: PlanInput, bootId: string | null): Rechecked {
-  const input = withoutAwaited(run, cluster);
+export function recheckStep(
+  run: RunState,
+  action: RunAction,
+  cluster: PlanInput,
+  bootId: string | null,
+): RecheckResult {
+  const input = withoutStorageBlockers(run, cluster);
   const turn = getCurrentStep(run);
   if (!turn) throw new RangeError('every step is over');
-  if (isPower(turn.task)) return recheckPower(run, turn.node, turn.task, action, input, bootId);
-  const plan = makePlan(narrowed(run, turn, input));
-  const question: RecheckQuestion = { ...turn, run, input, plan, bootId };
-  if (action === 'upgrade') return recheckUpgrade(question);
+  if (isPowerTask(turn.task)) return recheckPowerStep(run, turn.node, turn.task, action, input, bootId);
+  const plan = makePlan(narrowInputToNode(run, turn, input));
+  const context: RecheckContext = { ...turn, run, input, plan, bootId };
+  if (action === 'upgrade') return recheckUpgrade(context);
   // An upgrade can only be repaired by a reboot or a rollback.
-  if (action === 'reboot' || action === 'rollback') return recheckRestart(question, action);
+  if (action === 'reboot' || action === 'rollback') return recheckRestart(context, action);
   throw new RangeError(`${action} is not part of an upgrade`);
 }
 
 /** Returns the checks of a new plan for all nodes that the run has not finished yet. */
-function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
+function checkRemainingNodes(run: RunState, input: PlanInput): readonly RunCheck[] {
   const { nodes, choices, step, task } = run.plan;
   const rest = [...new Set(nodes.slice(run.at).map(({ address }) => address))];
-  if (isPower(task)) {
-    return makePowerPlan(input, { task, addresses: rest, overrides: [] }, listNodesTakenDown(run, input.etcd)).checks;
+  if (isPowerTask(task)) {
+    return buildPowerPlan(input, { task, addresses: rest, overrides: [] }, listNodesTakenDown(run, input.etcd)).checks;
   }
   const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
   const target = { ...choices.target, version: step?.to ?? null };
@@ -128,26 +133,26 @@ function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
 }
 
 /** Returns, for each override, whether its blocker is gone. Storage overrides are tracked by the storage wait. */
-export function areOverridesOver(run: RunState, input: PlanInput): readonly boolean[] {
-  const overrides = overridesIn(run.plan);
-  const checks = overrides.length === 0 ? [] : checksOfRest(run, input);
+export function flagObsoleteOverrides(run: RunState, input: PlanInput): readonly boolean[] {
+  const overrides = getActiveOverrides(run.plan);
+  const checks = overrides.length === 0 ? [] : checkRemainingNodes(run, input);
   const isRead = checks.every(({ status }) => status !== 'reading');
   // A quorum override for a node that stays down remains in force for the later nodes.
   const gone = listNodesTakenDown(run, input.etcd).map(({ address }) => address);
   return overrides.map(({ check, address, key }) => {
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
-    const isThere = findings.some((one) => one.address === address && (key === undefined || key === one.key));
-    return isRead && !isThere && check !== 'storage' && !gone.includes(address ?? '');
+    const isStillBlocking = findings.some((one) => one.address === address && (key === undefined || key === one.key));
+    return isRead && !isStillBlocking && check !== 'storage' && !gone.includes(address ?? '');
   });
 }
 
-function recheckUpgrade(question: RecheckQuestion): Rechecked {
-  const { run, node, own, input, plan, bootId } = question;
+function recheckUpgrade(context: RecheckContext): RecheckResult {
+  const { run, node, own, input, plan, bootId } = context;
   const record = input.nodes.find(({ address }) => address === node.address);
   const planned = plan.nodes.find(({ address }) => address === node.address);
-  const checks = own.starts > 0 ? checksOfRepair(question) : plan.checks;
+  const checks = own.starts > 0 ? getRetryChecks(context) : plan.checks;
   const findings = checks.flatMap((check) => check.findings);
-  const isCordonLeft = isOwnCordon(run, question) && record !== undefined && getCordonState(input, record) === true;
+  const isCordonLeft = isOwnCordon(run, context) && record !== undefined && getCordonState(input, record) === true;
   const isCordonKnown = own.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
   const before = record ? captureStateBeforeStep(input, record, bootId) : null;
@@ -159,7 +164,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
   return {
     blocked: [
       ...(input.readOnly ? ['this session is read-only'] : []),
-      ...(planned ? findPlanMismatches(question, planned) : [`${node.name} is no longer a node of this cluster`]),
+      ...(planned ? findPlanMismatches(context, planned) : [`${node.name} is no longer a node of this cluster`]),
       ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
       ...describeBlockers(findings),
       ...reading.map(({ summary }) => `still ${summary}`),
@@ -173,7 +178,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
 /** Nothing can be overridden during a run, so the remedies leave out that offer. */
 function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
-  const sentences = blocked.map((one) => sentence({ ...one, remedy: one.fix ?? one.remedy }));
+  const sentences = blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
   return isOverridable
     ? [...sentences, 'only a new plan can override this: abort the run and make a new plan']
@@ -181,8 +186,8 @@ function describeBlockers(findings: readonly Finding[]): readonly string[] {
 }
 
 /** Shows blockers that are waived for the retry as plain warnings, since the user did not override them. */
-function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] {
-  const repairs = repairOverrides(node);
+function getRetryChecks({ run, node, plan }: RecheckContext): readonly Check[] {
+  const repairs = buildRetryOverrides(node);
   const { overrides } = run.plan.choices;
   const has = (among: typeof overrides, check: Check, { address }: Finding): boolean =>
     among.some((one) => one.check === check.id && one.address === address);
@@ -196,10 +201,10 @@ function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] 
   }));
 }
 
-const planAnew = 'abort the run and make a new plan';
+const replanRemedy = 'abort the run and make a new plan';
 
 /** Lists what differs from the plan that the run started with. */
-function findPlanMismatches({ node, own }: RecheckQuestion, planned: NodePlan): readonly string[] {
+function findPlanMismatches({ node, own }: RecheckContext, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];
@@ -212,8 +217,8 @@ function findPlanMismatches({ node, own }: RecheckQuestion, planned: NodePlan): 
   const isOtherPath = to !== null && to !== toVersion;
   const isOtherImage = !isOtherPath && image?.image && image.image !== node.image;
   return [
-    ...(isChanged ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${planAnew}`] : []),
-    ...(isOtherPath ? [`the path to ${toVersion} now goes through ${to}; ${planAnew}`] : []),
-    ...(isOtherImage ? [`${name} would now get a different image, ${image.image}; ${planAnew}`] : []),
+    ...(isChanged ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${replanRemedy}`] : []),
+    ...(isOtherPath ? [`the path to ${toVersion} now goes through ${to}; ${replanRemedy}`] : []),
+    ...(isOtherImage ? [`${name} would now get a different image, ${image.image}; ${replanRemedy}`] : []),
   ];
 }

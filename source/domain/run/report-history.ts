@@ -1,10 +1,18 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
 import { summarizeStorageBlockers } from '../storage/obstacles.ts';
 import { describeRunChoice } from './choice-words.ts';
-import { actions } from './kinds.ts';
-import { advance, begin } from './machine.ts';
+import { infoByAction } from './kinds.ts';
+import { advanceRun, initRunState } from './machine.ts';
 import { getCurrentStep } from './turn.ts';
-import type { Action, Installed, PendingConfirmation, RunEvent, RunPlan, RunState, StepEnd } from './types.ts';
+import type {
+  InstallStatus,
+  PendingConfirmation,
+  RunAction,
+  RunEvent,
+  RunPlan,
+  RunState,
+  TalosctlExit,
+} from './types.ts';
 
 /** This is a journal event with its time in ms since the epoch. */
 export interface TimedEvent {
@@ -17,7 +25,7 @@ export interface CommandRecord {
   readonly ticket: number;
   /** This is the index of the command's step in the plan. */
   readonly at: number;
-  readonly action: Action;
+  readonly action: RunAction;
   readonly command: PlannedCommand;
   readonly confirmedAt: number;
   /** This is the word that the user typed to confirm the command. */
@@ -29,13 +37,13 @@ export interface CommandRecord {
   readonly startedAt: number | null;
   readonly endedAt: number | null;
   /** This is null while talosctl may be running, and if it never ran. */
-  readonly end: StepEnd | null;
-  readonly installed: Installed | null;
+  readonly end: TalosctlExit | null;
+  readonly installed: InstallStatus | null;
   /** If the command is known never to have run, this says why. */
   readonly neverStarted: string | null;
 }
 
-export interface TurnRecord {
+export interface StepTimes {
   /** This is the time of the step's first confirmation. */
   readonly startedAt: number | null;
   /** This is when the step was last done, failed or skipped. */
@@ -43,7 +51,7 @@ export interface TurnRecord {
 }
 
 /** An incident is a decision or a disturbance, described in one sentence. */
-export interface Incident {
+export interface RunIncident {
   readonly at: number;
   readonly words: string;
 }
@@ -51,30 +59,30 @@ export interface Incident {
 export interface RunHistory {
   readonly commands: readonly CommandRecord[];
   /** The index is that of the step in the plan. */
-  readonly turns: readonly TurnRecord[];
-  readonly incidents: readonly Incident[];
+  readonly turns: readonly StepTimes[];
+  readonly incidents: readonly RunIncident[];
   /** Each sentence names something that the user chose not to wait for. */
   readonly overrides: readonly string[];
 }
 
-interface Passage extends TimedEvent {
+interface StateTransition extends TimedEvent {
   readonly before: RunState;
   readonly after: RunState;
 }
 
 /** Returns only the events that had an effect, which excludes late responses and unexpected confirmations. */
-function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): readonly Passage[] {
-  let before = begin(plan).state;
+function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): readonly StateTransition[] {
+  let before = initRunState(plan).state;
   return entries.flatMap(({ at, event }) => {
-    const { state: after, effects } = advance(before, event);
-    const passage = { at, event, before, after };
+    const { state: after, effects } = advanceRun(before, event);
+    const transition = { at, event, before, after };
     before = after;
-    return after !== passage.before || effects.length > 0 ? [passage] : [];
+    return after !== transition.before || effects.length > 0 ? [transition] : [];
   });
 }
 
-function confirmedCommand(passage: Passage, asked: PendingConfirmation | null): CommandRecord | null {
-  const { event, before, after } = passage;
+function toCommandRecord(transition: StateTransition, asked: PendingConfirmation | null): CommandRecord | null {
+  const { event, before, after } = transition;
   if (event.type !== 'confirmed' || !after.step || after.step.ticket === before.step?.ticket) return null;
   const { ticket, action, command } = after.step;
   return {
@@ -82,7 +90,7 @@ function confirmedCommand(passage: Passage, asked: PendingConfirmation | null): 
     at: before.at,
     action,
     command,
-    confirmedAt: passage.at,
+    confirmedAt: transition.at,
     typed: event.typed,
     does: asked?.does ?? [],
     warnings: asked?.warnings ?? [],
@@ -94,35 +102,38 @@ function confirmedCommand(passage: Passage, asked: PendingConfirmation | null): 
   };
 }
 
-function getCommandUpdate({ at, event }: Passage): Partial<CommandRecord> {
+function getCommandUpdate({ at, event }: StateTransition): Partial<CommandRecord> {
   if (event.type === 'started') return { startedAt: at };
   if (event.type === 'step ended') return { endedAt: at, end: event.end, installed: event.installed };
   return event.type === 'not started' ? { neverStarted: event.reason } : {};
 }
 
-function withPassage(commands: readonly CommandRecord[], passage: Passage): readonly CommandRecord[] {
-  const begun = confirmedCommand(passage, passage.before.asked);
-  if (begun) return [...commands, begun];
-  const { event } = passage;
+function applyTransition(commands: readonly CommandRecord[], transition: StateTransition): readonly CommandRecord[] {
+  const started = toCommandRecord(transition, transition.before.asked);
+  if (started) return [...commands, started];
+  const { event } = transition;
   const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
-  const change = getCommandUpdate(passage);
+  const change = getCommandUpdate(transition);
   return commands.map((one) => (one.ticket === ticket ? { ...one, ...change } : one));
 }
 
-const isOver = (state: string | undefined): boolean => state === 'done' || state === 'failed' || state === 'skipped';
+const isStepOver = (state: string | undefined): boolean =>
+  state === 'done' || state === 'failed' || state === 'skipped';
 
-function turnRecord(passages: readonly Passage[], index: number): TurnRecord {
+function getStepTimes(transitions: readonly StateTransition[], index: number): StepTimes {
   const countConfirmations = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
   const getStepState = ({ nodes }: RunState) => nodes[index]?.state;
-  const first = passages.find(({ before, after }) => countConfirmations(before) === 0 && countConfirmations(after) > 0);
-  const last = passages.findLast(
-    ({ before, after }) => getStepState(before) !== getStepState(after) && isOver(getStepState(after)),
+  const first = transitions.find(
+    ({ before, after }) => countConfirmations(before) === 0 && countConfirmations(after) > 0,
+  );
+  const last = transitions.findLast(
+    ({ before, after }) => getStepState(before) !== getStepState(after) && isStepOver(getStepState(after)),
   );
   return { startedAt: first?.at ?? null, endedAt: last?.at ?? null };
 }
 
 /** Returns null if the event is already covered by the command records or reflects no decision. */
-function describeIncident({ event, before, after }: Passage): string | null {
+function describeIncident({ event, before, after }: StateTransition): string | null {
   const name = getCurrentStep(before)?.node.name ?? 'the run';
   switch (event.type) {
     case 'prepared':
@@ -132,7 +143,7 @@ function describeIncident({ event, before, after }: Passage): string | null {
     case 'chosen':
       return `${name}: ${describeRunChoice(event.choice, before).label}, as chosen`;
     case 'not started':
-      return `talosctl ${actions[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
+      return `talosctl ${infoByAction[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
     case 'step ended':
       return event.errors ? `${name}: talosctl reported: ${event.errors.join('; ')}` : null;
     case 'time is up':
@@ -158,7 +169,7 @@ function describeIncident({ event, before, after }: Passage): string | null {
   }
 }
 
-function overridesIn({ event, before }: Passage): readonly string[] {
+function describeOverrides({ event, before }: StateTransition): readonly string[] {
   if (event.type !== 'chosen' || event.choice !== 'override') return [];
   const name = getCurrentStep(before)?.node.name;
   if (before.phase === 'failed') return [`the failed drain: ${before.failedDrain?.reason}`];
@@ -167,14 +178,14 @@ function overridesIn({ event, before }: Passage): readonly string[] {
 
 /** Reconstructs what was done, when, and with what result, from the journal alone. */
 export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
-  const passages = replayJournal(plan, entries);
+  const transitions = replayJournal(plan, entries);
   return {
-    commands: passages.reduce<readonly CommandRecord[]>(withPassage, []),
-    turns: plan.nodes.map((_, index) => turnRecord(passages, index)),
-    overrides: passages.flatMap(overridesIn),
-    incidents: passages.flatMap((passage) => {
-      const words = describeIncident(passage);
-      return words === null ? [] : [{ at: passage.at, words }];
+    commands: transitions.reduce<readonly CommandRecord[]>(applyTransition, []),
+    turns: plan.nodes.map((_, index) => getStepTimes(transitions, index)),
+    overrides: transitions.flatMap(describeOverrides),
+    incidents: transitions.flatMap((transition) => {
+      const words = describeIncident(transition);
+      return words === null ? [] : [{ at: transition.at, words }];
     }),
   };
 }

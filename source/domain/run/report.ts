@@ -1,11 +1,19 @@
 import { talosTuiLine } from '../command-line.ts';
-import { commandsFor } from '../upgrade-k8s/path.ts';
+import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
-import { taskTitle } from './kinds.ts';
+import { formatRunTitle } from './kinds.ts';
 import { describeRunLeftovers } from './left-running.ts';
-import { buildRunHistory, type CommandRecord, type TimedEvent, type TurnRecord } from './report-history.ts';
-import { isComplete, taskAt, upgradeIn } from './turn.ts';
-import type { Action, Condition, Installed, NodeState, RunNode, RunSnapshot, RunState } from './types.ts';
+import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } from './report-history.ts';
+import { getKubeUpgrade, getTaskAt, isRunComplete } from './turn.ts';
+import type {
+  InstallStatus,
+  NodeCondition,
+  RunAction,
+  RunNodeState,
+  RunPlanNode,
+  RunSnapshot,
+  RunState,
+} from './types.ts';
 
 /** This is the installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
@@ -16,7 +24,7 @@ export interface InstallImage {
 }
 
 /** This node's configuration names a different installer image than its last upgrade used. */
-interface StaleImage {
+interface StaleInstallImage {
   readonly name: string;
   readonly address: string;
   /** This is the image that the configuration names. */
@@ -31,7 +39,7 @@ interface StaleImage {
 }
 
 /** Whether the node runs the planned image, or will after its next boot. */
-function hasNewImage({ condition, seen, installed }: NodeState, node: RunNode): boolean {
+function hasNewImage({ condition, seen, installed }: RunNodeState, node: RunPlanNode): boolean {
   if (condition === 'upgraded' || condition === 'installed, not rebooted') return true;
   return installed === 'yes' && condition !== 'rolled back' && seen?.version === node.toVersion;
 }
@@ -49,14 +57,18 @@ function buildInstallImagePatch(image: string, { document, diskSelector }: Insta
   return `${patch}provisioning:\n  diskSelector:\n    match: ${JSON.stringify(diskSelector)}\n`;
 }
 
-function staleImage({ name, address, command }: RunNode, planned: string, named: InstallImage): StaleImage {
+function toStaleInstallImage(
+  { name, address, command }: RunPlanNode,
+  planned: string,
+  configured: InstallImage,
+): StaleInstallImage {
   const patchFile = `install-image-${address.replace(/[^A-Za-z0-9.]/g, '-')}.yaml`;
   return {
     name,
     address,
-    image: named.image,
+    image: configured.image,
     planned,
-    patch: buildInstallImagePatch(planned, named),
+    patch: buildInstallImagePatch(planned, configured),
     patchFile,
     command: [
       command.program,
@@ -67,7 +79,7 @@ function staleImage({ name, address, command }: RunNode, planned: string, named:
 }
 
 /** If the run upgraded a node several times, only the last upgrade counts. */
-export function upgradedNodes({ plan, nodes }: RunState): readonly RunNode[] {
+export function listUpgradedNodes({ plan, nodes }: RunState): readonly RunPlanNode[] {
   const steps = plan.nodes.filter((node, index) => {
     const own = nodes[index];
     return own !== undefined && hasNewImage(own, node);
@@ -79,16 +91,16 @@ export function upgradedNodes({ plan, nodes }: RunState): readonly RunNode[] {
  * An upgrade does not update the installer image in a node's configuration, so a reinstall would use the old one. A
  * configuration without an image is fine. `images` is keyed by address and omits unread nodes.
  */
-function staleImages(
+function findStaleInstallImages(
   state: RunState,
   images: Readonly<Record<string, InstallImage | null>>,
-): { readonly stale: readonly StaleImage[]; readonly notRead: readonly string[] } {
-  const upgraded = upgradedNodes(state);
+): { readonly stale: readonly StaleInstallImage[]; readonly notRead: readonly string[] } {
+  const upgraded = listUpgradedNodes(state);
   return {
     stale: upgraded.flatMap((node) => {
-      const named = images[node.address] ?? null;
-      const isStale = named !== null && node.image !== null && named.image !== node.image;
-      return isStale ? [staleImage(node, node.image, named)] : [];
+      const configured = images[node.address] ?? null;
+      const isStale = configured !== null && node.image !== null && configured.image !== node.image;
+      return isStale ? [toStaleInstallImage(node, node.image, configured)] : [];
     }),
     notRead: upgraded.filter(({ address }) => images[address] === undefined).map(({ name }) => name),
   };
@@ -111,7 +123,7 @@ interface ReportInput {
 
 /** Throughout the report, times are ISO 8601 in UTC and durations are in seconds. */
 export interface ReportCommand {
-  readonly action: Action;
+  readonly action: RunAction;
   /** The command includes the program but not the talosconfig or context. */
   readonly words: readonly string[];
   readonly confirmedAt: string;
@@ -127,17 +139,17 @@ export interface ReportCommand {
   /** This is set only if `end` is `exit code`. */
   readonly exitCode: number | null;
   /** This says whether talosctl's output shows the new system on disk. It is null until talosctl has exited. */
-  readonly installed: Installed | null;
+  readonly installed: InstallStatus | null;
 }
 
 export interface ReportNode {
   readonly name: string;
   readonly address: string;
   /** This is what the step did to the node. */
-  readonly task: Action;
+  readonly task: RunAction;
   /** This is the Kubernetes component that the step upgraded, if any. */
   readonly part?: KubernetesPart | undefined;
-  readonly role: RunNode['role'];
+  readonly role: RunPlanNode['role'];
   readonly versionBefore: string;
   readonly versionPlanned: string;
   /** This is the last observed version, or the old one if the node was not touched. It is null if unknown. */
@@ -145,8 +157,8 @@ export interface ReportNode {
   /** This is null unless the step is an upgrade. */
   readonly image: string | null;
   readonly schematic: string | null;
-  readonly state: NodeState['state'];
-  readonly condition: Condition;
+  readonly state: RunNodeState['state'];
+  readonly condition: NodeCondition;
   readonly reasons: readonly string[];
   /** A step starts at its first confirmation and ends when it is done, failed or skipped. */
   readonly startedAt: string | null;
@@ -160,7 +172,7 @@ export interface RunReport {
   readonly version: 1;
   readonly outcome: 'complete' | 'ended with problems' | 'aborted' | 'not ended';
   readonly cluster: { readonly id: string; readonly name: string };
-  readonly task: Action;
+  readonly task: RunAction;
   /** The title reads like "Upgrade of homelab: v1.13.1 → v1.13.3". */
   readonly title: string;
   /** The versions are null unless the run is an upgrade. */
@@ -183,7 +195,7 @@ export interface RunReport {
   /** These describe what is still running or was left in a bad state. */
   readonly left: readonly string[];
   readonly installImages: {
-    readonly stale: readonly StaleImage[];
+    readonly stale: readonly StaleInstallImage[];
     /** These are the names of upgraded nodes whose configuration was not read. */
     readonly notRead: readonly string[];
   };
@@ -191,9 +203,9 @@ export interface RunReport {
   readonly next: string | null;
 }
 
-const iso = (at: number): string => new Date(at).toISOString();
-const isoOrNull = (at: number | null): string | null => (at === null ? null : iso(at));
-const seconds = (from: number, to: number): number => Math.max(0, Math.round((to - from) / 1000));
+const toIso = (at: number): string => new Date(at).toISOString();
+const toIsoOrNull = (at: number | null): string | null => (at === null ? null : toIso(at));
+const secondsBetween = (from: number, to: number): number => Math.max(0, Math.round((to - from) / 1000));
 
 function getCommandEnd({ end, neverStarted }: CommandRecord): Pick<ReportCommand, 'end' | 'exitCode'> {
   if (neverStarted !== null) return { end: 'never started', exitCode: null };
@@ -201,32 +213,32 @@ function getCommandEnd({ end, neverStarted }: CommandRecord): Pick<ReportCommand
   return end.kind === 'code' ? { end: 'exit code', exitCode: end.code } : { end: 'not known', exitCode: null };
 }
 
-function reportCommand(record: CommandRecord): ReportCommand {
+function toReportCommand(record: CommandRecord): ReportCommand {
   const { action, command, typed, does, warnings, installed } = record;
   return {
     action,
     words: [command.program, '-e', command.endpoint, '-n', command.node, ...command.command],
-    confirmedAt: iso(record.confirmedAt),
+    confirmedAt: toIso(record.confirmedAt),
     confirmedBy: typed,
     does,
     warnings,
-    startedAt: isoOrNull(record.startedAt),
-    endedAt: isoOrNull(record.endedAt),
+    startedAt: toIsoOrNull(record.startedAt),
+    endedAt: toIsoOrNull(record.endedAt),
     ...getCommandEnd(record),
     installed,
   };
 }
 
 /** The version is unknown if a command was started on the node and it has not been observed since. */
-function versionAfter(node: RunNode, own: NodeState): string | null {
+function getVersionAfterStep(node: RunPlanNode, own: RunNodeState): string | null {
   return own.starts === 0 ? node.fromVersion : (own.seen?.version ?? null);
 }
 
-function reportNode(
-  node: RunNode,
-  own: NodeState,
-  task: Action,
-  turn: TurnRecord | undefined,
+function toReportNode(
+  node: RunPlanNode,
+  own: RunNodeState,
+  task: RunAction,
+  turn: StepTimes | undefined,
   commands: readonly CommandRecord[],
 ): ReportNode {
   const { startedAt = null, endedAt = null } = turn ?? {};
@@ -237,26 +249,26 @@ function reportNode(
     role: node.role,
     versionBefore: node.fromVersion,
     versionPlanned: node.toVersion,
-    versionAfter: versionAfter(node, own),
+    versionAfter: getVersionAfterStep(node, own),
     image: node.image,
     schematic: node.schematic,
     state: own.state,
     condition: own.condition,
     reasons: own.reasons,
-    startedAt: isoOrNull(startedAt),
-    endedAt: isoOrNull(endedAt),
-    seconds: startedAt === null || endedAt === null ? null : seconds(startedAt, endedAt),
-    commands: commands.map(reportCommand),
+    startedAt: toIsoOrNull(startedAt),
+    endedAt: toIsoOrNull(endedAt),
+    seconds: startedAt === null || endedAt === null ? null : secondsBetween(startedAt, endedAt),
+    commands: commands.map(toReportCommand),
   };
 }
 
 /** Says what to run next if this run was only one step of a longer upgrade path. */
 export function describeNextUpgradeStep(state: RunState): string | null {
   const { plan } = state;
-  const path = upgradeIn(plan.task)?.way;
+  const path = getKubeUpgrade(plan.task)?.way;
   if (path) {
     // A Talos upgrade may come next, but not before all nodes have this Kubernetes version.
-    const next = isComplete(state) ? path.next : commandsFor([{ kind: 'kubernetes', to: path.to }], path.to);
+    const next = isRunComplete(state) ? path.next : listStageCommands([{ kind: 'kubernetes', to: path.to }], path.to);
     return `This was one step on the path to Kubernetes ${path.to}. For the next one, run: ${next.join(', then ')}`;
   }
   const { version } = plan.choices.target;
@@ -267,7 +279,7 @@ export function describeNextUpgradeStep(state: RunState): string | null {
 
 /** Says how to undo a Kubernetes patch that turns out bad after its trial, if there is an older one to return to. */
 export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
-  const { from, to } = upgradeIn(plan.task) ?? {};
+  const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
     ? [`To downgrade from Kubernetes ${to}, run: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
@@ -278,7 +290,7 @@ export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' |
 function listFollowUpSteps(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   // The manifests need updating only once all nodes have the new Kubernetes version.
-  if (upgradeIn(plan.task) && !isComplete(state)) return [];
+  if (getKubeUpgrade(plan.task) && !isRunComplete(state)) return [];
   const touched = plan.nodes.flatMap(({ address }, index) => {
     const own = nodes[index];
     return own && own.starts > 0 && own.condition !== 'untouched' ? [address] : [];
@@ -297,27 +309,27 @@ export function buildRunReport(input: ReportInput): RunReport {
       state.outcome === 'complete' && problems.length > 0 ? 'ended with problems' : (state.outcome ?? 'not ended'),
     cluster: { id: plan.clusterId, name: plan.clusterName },
     task: plan.task.kind,
-    title: taskTitle(plan),
+    title: formatRunTitle(plan),
     from: plan.step?.from ?? null,
     to: plan.step?.to ?? null,
-    startedAt: iso(startedAt),
-    endedAt: iso(endedAt),
-    seconds: seconds(startedAt, endedAt),
+    startedAt: toIso(startedAt),
+    endedAt: toIso(endedAt),
+    seconds: secondsBetween(startedAt, endedAt),
     journal,
     snapshot: state.snapshot,
     reasons: state.reasons,
     problems,
     nodes: plan.nodes.flatMap((node, index) => {
       const own = state.nodes[index];
-      const ofStep = commands.filter(({ at }) => at === index);
-      const task = taskAt(plan, index);
-      const part = upgradeIn(task)?.part;
-      return own ? [{ ...reportNode(node, own, task.kind, turns[index], ofStep), ...(part && { part }) }] : [];
+      const stepCommands = commands.filter(({ at }) => at === index);
+      const task = getTaskAt(plan, index);
+      const part = getKubeUpgrade(task)?.part;
+      return own ? [{ ...toReportNode(node, own, task.kind, turns[index], stepCommands), ...(part && { part }) }] : [];
     }),
     overrides: [...plan.overridden, ...overrides],
-    incidents: incidents.map(({ at, words }) => ({ at: iso(at), words })),
+    incidents: incidents.map(({ at, words }) => ({ at: toIso(at), words })),
     left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],
-    installImages: staleImages(state, installImages),
+    installImages: findStaleInstallImages(state, installImages),
     next: describeNextUpgradeStep(state),
   };
 }

@@ -1,23 +1,31 @@
-import { isDrainedFor } from '../upgrade-k8s/images.ts';
-import { hasRebooted, isCodeZero, isLeftCordoned, waiting } from './health.ts';
-import type { Turn } from './kinds/kind.ts';
-import { kinds } from './kinds.ts';
-import { fail, getCurrentStep, proceed, stay, toNext, upgradeIn, withOwn } from './turn.ts';
+import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import { hasRebooted, isLeftCordoned, isSuccessfulExit, pendingVerdict } from './health.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { stepDefinitionByKind } from './kinds.ts';
+import {
+  failCurrentNode,
+  getCurrentStep,
+  getKubeUpgrade,
+  moveToNextStep,
+  proceedToNextPhase,
+  withNodeState,
+  withoutEffects,
+} from './turn.ts';
 import type {
-  Advance,
-  Condition,
-  NodeState,
-  Observation,
+  NodeCondition,
   RunEffect,
   RunEventOfType,
+  RunNodeObservation,
+  RunNodeState,
   RunState,
-  Step,
+  RunTransition,
+  StepAttempt,
   StepVerdict,
 } from './types.ts';
 
 /** This is the last step of the current node, which is the only one whose events count. */
-interface Current extends Turn {
-  readonly step: Step;
+interface ActiveStep extends CurrentStep {
+  readonly step: StepAttempt;
 }
 
 export type StepEvent = RunEventOfType<
@@ -25,57 +33,58 @@ export type StepEvent = RunEventOfType<
 >;
 
 /** Late events and events of other steps are ignored. */
-export function advanceStep(state: RunState, event: StepEvent): Advance {
+export function advanceStep(state: RunState, event: StepEvent): RunTransition {
   const { step, phase } = state;
   const turn = getCurrentStep(state);
-  const counts = phase === 'working' || phase === 'failed';
-  if (!counts || !turn || step?.ticket !== event.ticket || turn.node.address !== event.address) return stay(state);
+  const isActivePhase = phase === 'working' || phase === 'failed';
+  if (!isActivePhase || !turn || step?.ticket !== event.ticket || turn.node.address !== event.address)
+    return withoutEffects(state);
   const current = { ...turn, step };
   switch (event.type) {
     case 'started':
-      return stay({ ...state, step: { ...step, isStarted: true } });
+      return withoutEffects({ ...state, step: { ...step, isStarted: true } });
     case 'not started':
-      return notStarted(state, event, current);
+      return handleNotStarted(state, event, current);
     case 'step ended':
-      return ended(state, event, current);
+      return handleStepEnded(state, event, current);
     case 'sequence done':
-      return sequenceDone(state, current);
+      return handleSequenceDone(state, current);
     case 'observed':
-      return observed(state, event.observation, current);
+      return handleObservation(state, event.observation, current);
     case 'time is up':
-      return phase === 'working' ? timeIsUp(state, current) : stay(state);
+      return phase === 'working' ? handleTimeout(state, current) : withoutEffects(state);
     case 'cordon failed':
       // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
-      return stay(isWanted(current) ? state : fail(state, [event.reason]));
+      return withoutEffects(isGoalReached(current) ? state : failCurrentNode(state, [event.reason]));
   }
 }
 
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
-function notStarted(
+function handleNotStarted(
   state: RunState,
   { reason, isDrainFailed }: RunEventOfType<'not started'>,
-  { task, node, own, step }: Current,
-): Advance {
-  if (step.isStarted || step.end !== null) return stay(state);
+  { task, node, own, step }: ActiveStep,
+): RunTransition {
+  if (step.isStarted || step.end !== null) return withoutEffects(state);
   const { confirmations } = own;
   const { step: last, node: prior } = step.prior;
   // The step's drain may have started, in which case the cordon belongs to the run.
-  const before = isDrainedFor(upgradeIn(task)) ? own.before : prior.before;
-  const restored = withOwn({ ...state, step: last }, { ...prior, confirmations, before });
+  const before = shouldDrainForStep(getKubeUpgrade(task)) ? own.before : prior.before;
+  const restored = withNodeState({ ...state, step: last }, { ...prior, confirmations, before });
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };
-  return { state: fail({ ...restored, ...failedDrain }, [reason]), effects };
+  return { state: failCurrentNode({ ...restored, ...failedDrain }, [reason]), effects };
 }
 
 /** The verdict needs a new observation, because earlier data may predate the node's last change. */
-function ended(
+function handleStepEnded(
   state: RunState,
   { end, installed, isLostInDrain }: RunEventOfType<'step ended'>,
-  { node, own, step }: Current,
-): Advance {
-  if (step.end !== null) return stay(state);
-  const next = withOwn(state, {
+  { node, own, step }: ActiveStep,
+): RunTransition {
+  if (step.end !== null) return withoutEffects(state);
+  const next = withNodeState(state, {
     seen: null,
     installed: step.action === 'upgrade' ? installed : own.installed,
   });
@@ -89,139 +98,165 @@ function ended(
 }
 
 /** The node is watched again so that its state is reassessed. */
-function sequenceDone(state: RunState, { node, step }: Current): Advance {
-  if (step.isSequenceDone) return stay(state);
+function handleSequenceDone(state: RunState, { node, step }: ActiveStep): RunTransition {
+  if (step.isSequenceDone) return withoutEffects(state);
   return {
     state: { ...state, step: { ...step, isStarted: true, isSequenceDone: true } },
     effects: [{ type: 'watch', address: node.address, ticket: step.ticket }],
   };
 }
 
-function observed(state: RunState, observation: Observation, current: Current): Advance {
+function handleObservation(state: RunState, observation: RunNodeObservation, current: ActiveStep): RunTransition {
   const { task, own, step } = current;
-  const verdict = verdictNow(current, observation);
+  const verdict = getCurrentVerdict(current, observation);
   const { condition, reasons, needsReboot } = verdict;
-  const isDone = condition === kinds[task.kind].wanted;
+  const isDone = condition === stepDefinitionByKind[task.kind].wanted;
   // Any configuration that somebody else applies stops the trial's timer.
   const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
-  const judged = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
-  const next = withOwn(judged, { seen: observation, condition, reasons, needsReboot });
-  if (state.phase === 'failed') return stay(next);
-  if (isDone && step.end !== null) return toNext(next, done(step));
-  const follows = kinds[task.kind].follows?.(condition, step) ?? null;
-  if (follows !== null) return proceed({ ...next, action: follows });
-  if (condition === 'reverted' && step.isRevertChosen) return toNext(next, { state: 'skipped' });
+  const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
+  const next = withNodeState(updated, { seen: observation, condition, reasons, needsReboot });
+  if (state.phase === 'failed') return withoutEffects(next);
+  if (isDone && step.end !== null) return moveToNextStep(next, toDonePatch(step));
+  const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
+  if (follows !== null) return proceedToNextPhase({ ...next, action: follows });
+  if (condition === 'reverted' && step.isRevertChosen) return moveToNextStep(next, { state: 'skipped' });
   // The step fails only after the uncordon, because a CLI command exits as soon as the step has failed.
-  const isInVain = isDrainedInVain(current, verdict, observation);
-  if (!isDone && verdict.isFinal && !isInVain) return stay(fail(next));
+  const isDrainWasted = isDrainedWithoutReboot(current, verdict, observation);
+  if (!isDone && verdict.isFinal && !isDrainWasted) return withoutEffects(failCurrentNode(next));
   return { state: next, effects: getObservationEffects(current, verdict, observation) };
 }
 
-function getObservationEffects(current: Current, verdict: StepVerdict, now: Observation): readonly RunEffect[] {
+function getObservationEffects(
+  current: ActiveStep,
+  verdict: StepVerdict,
+  now: RunNodeObservation,
+): readonly RunEffect[] {
   const { node, own, step } = current;
-  const isNews = own.seen === null || own.condition !== verdict.condition;
-  if (!isNews) return cordon(current, now);
-  const isOurCordon = isDrainedInVain(current, verdict, now) || isLeftByOurDrain(current, verdict.condition);
+  const hasChanged = own.seen === null || own.condition !== verdict.condition;
+  if (!hasChanged) return getRecordonEffects(current, now);
+  const isOurCordon = isDrainedWithoutReboot(current, verdict, now) || isCordonFromOwnDrain(current, verdict.condition);
   return [
-    ...grace(current, verdict, now),
+    ...getGracePeriodEffects(current, verdict, now),
     ...(isOurCordon ? [{ type: 'uncordon' as const, address: node.address, ticket: step.ticket }] : []),
-    ...cordon(current, now),
+    ...getRecordonEffects(current, now),
   ];
 }
 
-const isLeftByOurDrain = ({ task, own }: Current, condition: Condition): boolean =>
-  condition === 'left cordoned' && (isDrainedFor(upgradeIn(task)) || own.before?.isDrainedFirst === true);
+const isCordonFromOwnDrain = ({ task, own }: ActiveStep, condition: NodeCondition): boolean =>
+  condition === 'left cordoned' && (shouldDrainForStep(getKubeUpgrade(task)) || own.before?.isDrainedFirst === true);
 
 /** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
-function isDrainedInVain(current: Current, verdict: StepVerdict, now: Observation): boolean {
+function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: RunNodeObservation): boolean {
   const { own, step } = current;
-  const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isCodeZero(step.end));
+  const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
   const isCordonLeft = own.before?.isDrainedFirst === true && isLeftCordoned(own.before, now);
-  return hasFailed && isCordonLeft && now.stage === 'running' && isNotTaken(current, verdict, now);
+  return hasFailed && isCordonLeft && now.stage === 'running' && isCommandNotApplied(current, verdict, now);
 }
 
 /** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
-function withTrialFailureReasons({ own, step }: Current, { configuration, lacks, causes = [] }: Observation): Step {
+function withTrialFailureReasons(
+  { own, step }: ActiveStep,
+  { configuration, lacks, causes = [] }: RunNodeObservation,
+): StepAttempt {
   const isActive = configuration && configuration.active === own.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
   return { ...step, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
 /** The node is assessed on what has been observed so far. */
-export function stopWaiting(state: RunState): Advance {
+export function stopWaitingForNode(state: RunState): RunTransition {
   const [turn, { step }] = [getCurrentStep(state), state];
-  return turn && step ? timeIsUp(state, { ...turn, step }) : stay(state);
+  return turn && step ? handleTimeout(state, { ...turn, step }) : withoutEffects(state);
 }
 
-function timeIsUp(state: RunState, current: Current): Advance {
+function handleTimeout(state: RunState, current: ActiveStep): RunTransition {
   if (current.own.seen === null) {
     const reasons = ['not seen since'];
-    return stay(fail(withOwn(state, { condition: 'does not answer', reasons })));
+    return withoutEffects(failCurrentNode(withNodeState(state, { condition: 'does not answer', reasons })));
   }
-  return isWanted(current) ? toNext(state, done(current.step)) : stay(fail(state));
+  return isGoalReached(current)
+    ? moveToNextStep(state, toDonePatch(current.step))
+    : withoutEffects(failCurrentNode(state));
 }
 
-const isWanted = ({ task, own }: Current): boolean => own.condition === kinds[task.kind].wanted;
+const isGoalReached = ({ task, own }: ActiveStep): boolean => own.condition === stepDefinitionByKind[task.kind].wanted;
 
-const done = ({ end }: Step): Partial<NodeState> => ({ state: 'done', isTalosctlLeft: end === null });
+const toDonePatch = ({ end }: StepAttempt): Partial<RunNodeState> => ({ state: 'done', isTalosctlLeft: end === null });
 
-const notTaken: readonly Condition[] = ['untouched', 'installed, not rebooted', 'perhaps installed', 'staged'];
+const notAppliedConditions: readonly NodeCondition[] = [
+  'untouched',
+  'installed, not rebooted',
+  'perhaps installed',
+  'staged',
+];
 
 /** Whether the node still runs as before although talosctl is gone. The request then takes effect soon or never. */
-function isNotTaken({ task, own, step }: Current, { condition }: StepVerdict, now: Observation): boolean {
+function isCommandNotApplied(
+  { task, own, step }: ActiveStep,
+  { condition }: StepVerdict,
+  now: RunNodeObservation,
+): boolean {
   if (step.end === null) return false;
-  if (notTaken.includes(condition)) return true;
+  if (notAppliedConditions.includes(condition)) return true;
   const isAsBefore = now.answers && own.before !== null && hasRebooted(own.before, now) === false;
-  return condition === 'not well' && kinds[task.kind].takesDown && isAsBefore;
+  return condition === 'not well' && stepDefinitionByKind[task.kind].takesDown && isAsBefore;
 }
 
 /** If talosctl hangs, it never removes its cordon, even if everything else is fine. */
-function grace(current: Current, verdict: StepVerdict, now: Observation): readonly RunEffect[] {
+function getGracePeriodEffects(
+  current: ActiveStep,
+  verdict: StepVerdict,
+  now: RunNodeObservation,
+): readonly RunEffect[] {
   const { task, node, step } = current;
   const { condition } = verdict;
-  const isAllButOver = condition === kinds[task.kind].wanted || condition === 'left cordoned';
-  if (!isAllButOver && !isNotTaken(current, verdict, now)) return [];
+  const isAllButOver = condition === stepDefinitionByKind[task.kind].wanted || condition === 'left cordoned';
+  if (!isAllButOver && !isCommandNotApplied(current, verdict, now)) return [];
   return [{ type: 'grace', address: node.address, ticket: step.ticket }];
 }
 
 /** talosctl's uncordon also removes an administrator's cordon, so it is set again each time it goes missing. */
-function cordon(current: Current, now: Observation): readonly RunEffect[] {
+function getRecordonEffects(current: ActiveStep, now: RunNodeObservation): readonly RunEffect[] {
   const { node, own, step } = current;
   /** Whether the earlier cordon is the only thing still missing. */
-  const isLost = (then: Observation): boolean =>
+  const isLost = (then: RunNodeObservation): boolean =>
     own.before?.cordoned === true &&
     then.cordoned === false &&
-    !judge(current, then).isFinal &&
-    judge(current, { ...then, cordoned: true }).isFinal;
+    !assessStep(current, then).isFinal &&
+    assessStep(current, { ...then, cordoned: true }).isFinal;
   if (!isLost(now) || (own.seen && isLost(own.seen))) return [];
   return [{ type: 'cordon', address: node.address, ticket: step.ticket }];
 }
 
 /** If talosctl disappeared before requesting the reboot, the node stays as it is, so the verdict is final. */
-function verdictNow(current: Current, now: Observation): StepVerdict {
-  const verdict = withWorkloads(current, judge(current, now), now);
-  const isLeft = current.step.isLostInDrain === true && isNotTaken(current, verdict, now);
+function getCurrentVerdict(current: ActiveStep, now: RunNodeObservation): StepVerdict {
+  const verdict = withWorkloadVerdict(current, assessStep(current, now), now);
+  const isLeft = current.step.isLostInDrain === true && isCommandNotApplied(current, verdict, now);
   return isLeft ? { ...verdict, isFinal: true } : verdict;
 }
 
 /** An otherwise healthy node is not done until its workloads are ready again and stay ready. */
-function withWorkloads({ task, own, step }: Current, verdict: StepVerdict, now: Observation): StepVerdict {
+function withWorkloadVerdict(
+  { task, own, step }: ActiveStep,
+  verdict: StepVerdict,
+  now: RunNodeObservation,
+): StepVerdict {
   if (!own.before?.workloads || hasRebooted(own.before, now) !== true) return verdict;
   const isRepaired = step.action === 'rollback' && verdict.condition === 'rolled back';
-  const isWell = verdict.condition === kinds[task.kind].wanted || isRepaired;
-  if (!isWell && verdict.condition !== 'not well') return verdict;
+  const isHealthy = verdict.condition === stepDefinitionByKind[task.kind].wanted || isRepaired;
+  if (!isHealthy && verdict.condition !== 'not well') return verdict;
   const { state, problems } = now.workloads ?? { state: 'starting', problems: ['its pods are unknown'] };
   if (state === 'steady') return verdict;
-  if (state === 'settling') return isWell ? waiting('on its way', problems) : verdict;
+  if (state === 'settling') return isHealthy ? pendingVerdict('on its way', problems) : verdict;
   // While the node itself is unhealthy, pod problems mostly follow from that, so only the first is shown.
-  const reasons = isWell ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
+  const reasons = isHealthy ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
   return { condition: 'not well', reasons, isFinal: state === 'broken' };
 }
 
-function judge(current: Current, now: Observation): StepVerdict {
+function assessStep(current: ActiveStep, now: RunNodeObservation): StepVerdict {
   const { task, own } = current;
   return own.before === null
-    ? waiting('on its way', [])
-    : kinds[task.kind].judge({ ...current, before: own.before, now });
+    ? pendingVerdict('on its way', [])
+    : stepDefinitionByKind[task.kind].judge({ ...current, before: own.before, now });
 }

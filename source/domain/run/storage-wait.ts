@@ -1,22 +1,22 @@
 import type { PlanInput } from '../preflight/plan.ts';
 import {
+  type AcceptedStorageBlocker,
   damageToBlocker,
+  type FirstStatusTimes,
+  findOutdatedStatuses,
+  getStorageReadProblem,
   hazardToBlocker,
   isBlockerAccepted,
   listStorageBlockers,
   makeUnreadableBlocker,
-  outdatedStatuses,
-  type StatusMarks,
   type StorageBlocker,
   type StorageBlockerScope,
-  storageProblem,
-  type Tolerated,
 } from '../storage/obstacles.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
-import type { Damage, StorageReading, StorageState } from '../storage/types.ts';
-import { mapped } from './cordons.ts';
-import { staysAway } from './kinds.ts';
-import { getCurrentStep, isAwaitingStorage, isStorageWatched, taskAt } from './turn.ts';
+import type { DataDamage, StorageReading, StorageState } from '../storage/types.ts';
+import { mapLoaded } from './cordons.ts';
+import { isDownAfterTask } from './kinds.ts';
+import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './turn.ts';
 import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
@@ -25,13 +25,13 @@ export type StorageReadResult =
   | { readonly problem: string };
 
 /** Returns nothing if the last read failed. */
-export function storageIn({ cluster: { kubernetes } }: PlanInput['survey']): readonly StorageReading[] {
+export function getFreshStorageReadings({ cluster: { kubernetes } }: PlanInput['survey']): readonly StorageReading[] {
   return (kubernetes.status === 'ok' && kubernetes.value.storage) || [];
 }
 
 /** By confirming the plan, the user accepts every storage problem that exists now. */
-export function plannedStorage({ survey }: Pick<PlanInput, 'survey'>): Pick<RunPlan, 'storage'> {
-  const readings = storageIn(survey);
+export function buildStoragePlan({ survey }: Pick<PlanInput, 'survey'>): Pick<RunPlan, 'storage'> {
+  const readings = getFreshStorageReadings(survey);
   if (readings.length === 0) return {};
   const obstacles = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   return {
@@ -43,48 +43,48 @@ export function plannedStorage({ survey }: Pick<PlanInput, 'survey'>): Pick<RunP
   };
 }
 
-const toleratedIn = ({ plan, storage }: RunState): readonly Tolerated[] => [
+const listAcceptedBlockers = ({ plan, storage }: RunState): readonly AcceptedStorageBlocker[] => [
   ...(plan.storage?.accepted ?? []),
   ...(storage?.overridden ?? []),
 ];
 
-function willDrain({ plan, at, action }: RunState): boolean {
-  const task = taskAt(plan, at);
+function isDrainPlanned({ plan, at, action }: RunState): boolean {
+  const task = getTaskAt(plan, at);
   if (task.kind === 'reboot') return task.drain;
   if (task.kind === 'reset') return task.graceful;
   return task.kind === 'apply' || action === 'upgrade';
 }
 
 /** An API server that has just started may not serve every API group yet. */
-function withMissing({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
+function withMissingSystems({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
   const missing = (plan.storage?.systems ?? [])
     .filter(({ id }) => !readings.some((one) => one.id === id))
     .map((system) => ({ ...system, problem: 'Kubernetes no longer lists it' }));
   return [...readings, ...missing];
 }
 
-const unaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readonly StorageBlocker[] =>
-  obstacles.filter((one) => !isBlockerAccepted(toleratedIn(run), one));
+const filterUnaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readonly StorageBlocker[] =>
+  obstacles.filter((one) => !isBlockerAccepted(listAcceptedBlockers(run), one));
 
 function findBlockersInScope(
   run: RunState,
   result: StorageReadResult,
   scope: StorageBlockerScope,
 ): readonly StorageBlocker[] {
-  return unaccepted(
+  return filterUnaccepted(
     run,
     'problem' in result
       ? [makeUnreadableBlocker('kubernetes', 'the storage', result.problem)]
-      : listStorageBlockers(withMissing(run, result.readings), scope),
+      : listStorageBlockers(withMissingSystems(run, result.readings), scope),
   );
 }
 
-const statesIn = (result: StorageReadResult): readonly StorageState[] =>
+const getStorageStates = (result: StorageReadResult): readonly StorageState[] =>
   'problem' in result ? [] : result.readings.flatMap((one) => ('state' in one ? [one.state] : []));
 
 /** Shutting machines down degrades the data on purpose, and it cannot heal while they are off. */
 const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
-  taskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
+  getTaskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
 
 /**
  * Lists the reasons why the current node must not go down yet. A failed node may itself be why data is degraded or the
@@ -94,33 +94,33 @@ export function findNodeStorageBlockers(run: RunState, result: StorageReadResult
   const isRepair = run.storage?.isRepair === true;
   if ('problem' in result && isRepair) return [];
   return findBlockersInScope(run, result, {
-    hazards: ({ node, when }) => 'node' in result && node === result.node && (when === 'down' || willDrain(run)),
+    hazards: ({ node, when }) => 'node' in result && node === result.node && (when === 'down' || isDrainPlanned(run)),
     damages: !isRepair && !isDegradedOnPurpose(run),
-    absentNodes: !isRepair && !staysAway(taskAt(run.plan, run.at)),
+    absentNodes: !isRepair && !isDownAfterTask(getTaskAt(run.plan, run.at)),
   });
 }
 
 /** Lists the data that has no good copy outside the node. */
-export function onlyCopiesOn(result: StorageReadResult): readonly string[] {
+export function listSoleCopiesOnNode(result: StorageReadResult): readonly string[] {
   if ('problem' in result) return [];
-  const subjects = statesIn(result).flatMap(({ copies, hazards }) => [
+  const subjects = getStorageStates(result).flatMap(({ copies, hazards }) => [
     ...copies.filter(({ node, elsewhere }) => node === result.node && elsewhere === 0),
     ...hazards.filter(({ node, when }) => node === result.node && when === 'down'),
   ]);
   return [...new Set(subjects.map(({ subject }) => subject))];
 }
 
-const confirmedCopies = (run: RunState): readonly string[] => getCurrentStep(run)?.own.before?.onlyCopies ?? [];
+const getConfirmedSoleCopies = (run: RunState): readonly string[] => getCurrentStep(run)?.own.before?.onlyCopies ?? [];
 
 /** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
 export function findLastCopyBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   if ('problem' in result) return [];
   const { node } = result;
-  const hazards = statesIn(result)
+  const hazards = getStorageStates(result)
     .flatMap((state) => state.hazards)
     .filter((one) => one.node === node && one.when === 'down' && one.status === 'blocked');
-  const wiped = (run.action === 'reset' ? onlyCopiesOn(result) : [])
-    .filter((subject) => !confirmedCopies(run).includes(subject))
+  const wiped = (run.action === 'reset' ? listSoleCopiesOnNode(result) : [])
+    .filter((subject) => !getConfirmedSoleCopies(run).includes(subject))
     .filter((subject) => !hazards.some((one) => one.subject === subject))
     .map((subject) => ({
       key: `only-copy/${subject}`,
@@ -128,48 +128,49 @@ export function findLastCopyBlockers(run: RunState, result: StorageReadResult): 
       message: `${node} now has the only copy of ${subject}`,
       remedy: null,
     }));
-  return [...unaccepted(run, hazards.map(hazardToBlocker)), ...wiped];
+  return [...filterUnaccepted(run, hazards.map(hazardToBlocker)), ...wiped];
 }
 
-const damagesIn = (result: StorageReadResult): readonly Damage[] => statesIn(result).flatMap(({ damages }) => damages);
+const listDamages = (result: StorageReadResult): readonly DataDamage[] =>
+  getStorageStates(result).flatMap(({ damages }) => damages);
 
-const nothing: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
+const emptyBlockerScope: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
 
 /** The drain itself degrades data and stops data that has no other copy. This returns the damage beyond that. */
-function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]): readonly Damage[] {
-  const { gravity, subject, problem, extent = 0, lostCopyNodes: lostOn = [] } = damage;
+function getDamageBeyondDrain(damage: DataDamage, node: string, onlyCopies: readonly string[]): readonly DataDamage[] {
+  const { gravity, subject, problem, extent = 0, lostCopyNodes = [] } = damage;
   if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
   if (gravity === 'unavailable' || problem !== undefined) return [damage];
   // Longhorn keeps a failed replica for a while after building a new one, so only the surplus is certain.
-  const own = lostOn.filter((one) => one === node).length;
-  const elsewhere = Math.min(lostOn.length - own, extent === 0 ? 1 : extent - own);
+  const own = lostCopyNodes.filter((one) => one === node).length;
+  const elsewhere = Math.min(lostCopyNodes.length - own, extent === 0 ? 1 : extent - own);
   return elsewhere > 0 ? [{ ...damage, extent: Math.min(extent, elsewhere) }] : [];
 }
 
 /** Finds the reasons to keep a drained node up, other than last copies. */
 export function findBlockersAfterDrain(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   if (run.storage?.isRepair) return [];
-  const unread = findBlockersInScope(run, result, nothing);
+  const unread = findBlockersInScope(run, result, emptyBlockerScope);
   if ('problem' in result) return unread;
-  const damages = damagesIn(result)
+  const damages = listDamages(result)
     .filter(({ gravity }) => gravity === 'unavailable' || !isDegradedOnPurpose(run))
-    .flatMap((damage) => beyondDrain(damage, result.node, confirmedCopies(run)));
-  return [...unread, ...unaccepted(run, damages.map(damageToBlocker))];
+    .flatMap((damage) => getDamageBeyondDrain(damage, result.node, getConfirmedSoleCopies(run)));
+  return [...unread, ...filterUnaccepted(run, damages.map(damageToBlocker))];
 }
 
 /** Finds storage problems after the last node. If machines stay down, only unavailable data counts. */
-export function findFinalStorageBlockers(run: RunState, result: StorageReadResult, before: StatusMarks) {
-  const unavailable = unaccepted(
+export function findFinalStorageBlockers(run: RunState, result: StorageReadResult, before: FirstStatusTimes) {
+  const unavailable = filterUnaccepted(
     run,
-    damagesIn(result)
+    listDamages(result)
       .filter(({ gravity }) => gravity === 'unavailable')
       .map(damageToBlocker),
   );
-  if (staysAway(taskAt(run.plan, run.at))) {
+  if (isDownAfterTask(getTaskAt(run.plan, run.at))) {
     return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
   }
-  const outdated = outdatedStatuses('readings' in result ? result.readings : [], before);
-  const blockers = findBlockersInScope(run, result, { ...nothing, damages: true, absentNodes: true });
+  const outdated = findOutdatedStatuses('readings' in result ? result.readings : [], before);
+  const blockers = findBlockersInScope(run, result, { ...emptyBlockerScope, damages: true, absentNodes: true });
   return {
     obstacles: [...blockers, ...outdated.obstacles],
     marks: outdated.marks,
@@ -181,11 +182,11 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
 export function listReducedBlockers(run: RunState, result: StorageReadResult): readonly ReducedStorageBlocker[] {
   if ('problem' in result) return [];
-  const readings = withMissing(run, result.readings);
-  const unread = readings.filter((one) => storageProblem(one) !== null).map(({ id }) => id);
+  const readings = withMissingSystems(run, result.readings);
+  const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
-  return toleratedIn(run).flatMap(({ key, extent }) => {
+  return listAcceptedBlockers(run).flatMap(({ key, extent }) => {
     const now = extents.get(key) ?? null;
     const isReduced = (now === null || now < extent) && !unread.some((id) => key.startsWith(id));
     return isReduced ? [{ key, extent: now }] : [];
@@ -193,22 +194,22 @@ export function listReducedBlockers(run: RunState, result: StorageReadResult): r
 }
 
 /** Runs one round of the wait. A status from before the last node came back also counts as a blocker. */
-export function awaitedFor(
+export function evaluateStorageWait(
   run: RunState,
   result: StorageReadResult,
-  before: StatusMarks,
-): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusMarks } {
+  before: FirstStatusTimes,
+): { readonly awaited: readonly StorageBlocker[]; readonly marks: FirstStatusTimes } {
   const awaited = findNodeStorageBlockers(run, result);
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
-  const { obstacles, marks } = outdatedStatuses(result.readings, before);
+  const { obstacles, marks } = findOutdatedStatuses(result.readings, before);
   return {
-    awaited: [...awaited, ...unaccepted(run, obstacles)],
+    awaited: [...awaited, ...filterUnaccepted(run, obstacles)],
     marks,
   };
 }
 
 /** Returns nothing unless the run is waiting for the storage. */
-export const awaitedNow = (run: RunState): readonly StorageBlocker[] =>
+export const getAwaitedBlockers = (run: RunState): readonly StorageBlocker[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
 /** Many volumes may share one remedy. */
@@ -216,8 +217,8 @@ export const listDistinctRemedies = (obstacles: readonly StorageBlocker[]): read
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];
 
-function asWarnings(state: StorageState, run: RunState): StorageState {
-  const known = toleratedIn(run);
+function downgradeToWarnings(state: StorageState, run: RunState): StorageState {
+  const known = listAcceptedBlockers(run);
   const { damages, hazards, liftedBudgets, healingBudgets } = state;
   return {
     ...state,
@@ -239,17 +240,17 @@ function asWarnings(state: StorageState, run: RunState): StorageState {
  * Hides storage blockers from the check before a node, because the wait and the last read before the start decide on
  * them with newer data. Problems that the user has accepted remain as warnings.
  */
-export function withoutAwaited(run: RunState, input: PlanInput): PlanInput {
+export function withoutStorageBlockers(run: RunState, input: PlanInput): PlanInput {
   if (!isStorageWatched(run)) return input;
   const unread = { ...emptyStorageState, liftedBudgets: run.plan.storage?.budgets ?? [] };
-  const judged = (reading: StorageReading): StorageReading => ({
+  const downgrade = (reading: StorageReading): StorageReading => ({
     id: reading.id,
     title: reading.title,
-    state: 'state' in reading ? asWarnings(reading.state, run) : unread,
+    state: 'state' in reading ? downgradeToWarnings(reading.state, run) : unread,
   });
   const { survey } = input;
-  const kubernetes = mapped(survey.cluster.kubernetes, (report) =>
-    report.storage ? { ...report, storage: report.storage.map(judged) } : report,
+  const kubernetes = mapLoaded(survey.cluster.kubernetes, (report) =>
+    report.storage ? { ...report, storage: report.storage.map(downgrade) } : report,
   );
   return { ...input, survey: { ...survey, cluster: { ...survey.cluster, kubernetes } } };
 }

@@ -1,17 +1,22 @@
-import { trialWith } from '../apply/change.ts';
-import { isCodeZero } from './health.ts';
-import { getCurrentStep, upgradeIn } from './turn.ts';
-import type { Action, Condition, Observation, Replacement, RunState } from './types.ts';
+import { getTrialSeconds } from '../apply/change.ts';
+import { isSuccessfulExit } from './health.ts';
+import { getCurrentStep, getKubeUpgrade } from './turn.ts';
+import type { ConfigReplacement, NodeCondition, RunAction, RunNodeObservation, RunState } from './types.ts';
 
 /** In these conditions, nothing reverts on its own any more. */
-const decided: readonly Condition[] = ['configured', 'not as planned', 'reverted', 'on trial, without an end'];
+const trialEndedConditions: readonly NodeCondition[] = [
+  'configured',
+  'not as planned',
+  'reverted',
+  'on trial, without an end',
+];
 
 /** A configuration that cuts the node off may also cut off talosctl, so an error does not rule out a trial. */
-function mayBeOn({ step, nodes, at }: RunState): boolean {
+function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
   if (!step || step.end === null || step.isTrialOver) return false;
   const { condition } = nodes[at] ?? {};
-  if (condition !== undefined && decided.includes(condition)) return false;
-  return isCodeZero(step.end) || condition === 'does not answer' || condition === 'on trial';
+  if (condition !== undefined && trialEndedConditions.includes(condition)) return false;
+  return isSuccessfulExit(step.end) || condition === 'does not answer' || condition === 'on trial';
 }
 
 /**
@@ -22,20 +27,22 @@ export function getTrialDeadline(state: RunState, appliedAt: number | null): num
   const { task, own } = getCurrentStep(state) ?? {};
   const isTrial = own?.before?.configuration?.method === 'trial';
   if (task?.kind !== 'apply' || appliedAt === null || !isTrial || state.step?.action !== 'apply') return null;
-  return mayBeOn(state) ? appliedAt + trialWith(task.trial, own.before.configuration.pods) * 1000 : null;
+  return isTrialPossiblyActive(state)
+    ? appliedAt + getTrialSeconds(task.trial, own.before.configuration.pods) * 1000
+    : null;
 }
 
-export function describeTrialCountdown(state: RunState, left: number): string {
+export function describeTrialCountdown(state: RunState, remainingMs: number): string {
   const { node, own, task } = getCurrentStep(state) ?? {};
   const name = node?.name ?? 'the node';
-  const seconds = Math.max(0, Math.ceil(left / 1000));
+  const seconds = Math.max(0, Math.ceil(remainingMs / 1000));
   if (seconds === 0) return `The trial on ${name} is over: its previous configuration comes back.`;
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
   if (own?.condition === 'does not answer') {
     const through = own.seen?.through === undefined ? '' : ` through the endpoint ${own.seen.through}`;
     return `${name} does not respond${through}. Its configuration reverts automatically in ${clock}.`;
   }
-  const unless = task && upgradeIn(task) ? 'unless it is healthy' : 'unless you keep it';
+  const unless = task && getKubeUpgrade(task) ? 'unless it is healthy' : 'unless you keep it';
   const end = state.step?.isRevertChosen ? 'as you chose' : unless;
   return `The new configuration of ${name} is on trial. It reverts in ${clock}, ${end}.`;
 }
@@ -44,7 +51,10 @@ export function describeTrialCountdown(state: RunState, left: number): string {
  * Whether somebody else has ended the trial, by applying another configuration or writing this one to the disk, so that
  * it no longer reverts. Returns null if the configuration cannot be read.
  */
-export function isTrialChanged({ from, to }: Replacement, now: Observation['configuration']): boolean | null {
+export function isTrialChanged(
+  { from, to }: ConfigReplacement,
+  now: RunNodeObservation['configuration'],
+): boolean | null {
   if (!now || now.active === null) return null;
   return now.active !== to || (now.disk ?? from) !== from;
 }
@@ -54,9 +64,9 @@ export function isTrialChanged({ from, to }: Replacement, now: Observation['conf
  * if the configuration cannot be read, which also blocks.
  */
 export function findConfigChangeBlocker(
-  action: Action,
-  { from, to }: Replacement,
-  now: Observation['configuration'],
+  action: RunAction,
+  { from, to }: ConfigReplacement,
+  now: RunNodeObservation['configuration'],
 ): string | null {
   if (!now || now.active === null) return 'its configuration cannot be read';
   const { active, disk } = now;

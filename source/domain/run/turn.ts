@@ -1,63 +1,78 @@
-import { isDrainedFor, type KubernetesUpgrade } from '../upgrade-k8s/images.ts';
-import type { Turn } from './kinds/kind.ts';
-import { actions, staysAway } from './kinds.ts';
-import type { Advance, Condition, NodeState, RunEffect, RunPlan, RunState, RunTask, StorageWait } from './types.ts';
+import { type KubernetesUpgrade, shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { infoByAction, isDownAfterTask } from './kinds.ts';
+import type {
+  NodeCondition,
+  RunEffect,
+  RunNodeState,
+  RunPlan,
+  RunState,
+  RunTask,
+  RunTransition,
+  StorageWaitState,
+} from './types.ts';
 
 /** Returns null once all steps are over. */
-export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {
+export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): CurrentStep | null {
   const [node, own] = [plan.nodes[at], nodes[at]];
-  return node && own ? { task: taskAt(plan, at), node, own } : null;
+  return node && own ? { task: getTaskAt(plan, at), node, own } : null;
 }
 
 /** A run that skipped a step has ended but is not complete. */
-export function isComplete({ outcome, nodes }: Pick<RunState, 'outcome' | 'nodes'>): boolean {
+export function isRunComplete({ outcome, nodes }: Pick<RunState, 'outcome' | 'nodes'>): boolean {
   return outcome === 'complete' && nodes.every(({ state }) => state === 'done');
 }
 
 /** Whether the run is complete and left the cluster as healthy as it found it. */
-export const hasSucceeded = (state: Pick<RunState, 'outcome' | 'nodes' | 'finalProblems'>): boolean =>
-  isComplete(state) && !state.finalProblems?.length;
+export const hasRunSucceeded = (state: Pick<RunState, 'outcome' | 'nodes' | 'finalProblems'>): boolean =>
+  isRunComplete(state) && !state.finalProblems?.length;
 
 /** The final check lasts from the end of the last step until the run has ended. */
 export const isInFinalCheck = ({ phase, finalProblems }: RunState): boolean =>
   finalProblems !== undefined && phase !== 'ended';
 
-export const taskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: number): RunTask =>
+export const getTaskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: number): RunTask =>
   nodes[at]?.task ?? task;
 
 /** Returns the Kubernetes upgrade that the task is part of, or null for any other task. */
-export const upgradeIn = (task: RunTask): KubernetesUpgrade | null => (task.kind === 'apply' && task.upgrade) || null;
+export const getKubeUpgrade = (task: RunTask): KubernetesUpgrade | null =>
+  (task.kind === 'apply' && task.upgrade) || null;
 
 /** A node that was already cordoned is not drained. Whoever cordoned it has drained it or does not want that. */
-export const isDrainedNow = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
-  isDrainedFor(upgradeIn(taskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
+export const shouldDrainForKubelet = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
+  shouldDrainForStep(getKubeUpgrade(getTaskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
 
 /** No data can stay available if the run takes the whole cluster down. Runs in older journals never watched a shutdown. */
 export function isStorageWatched({ plan, at, storage }: RunState): boolean {
-  const task = taskAt(plan, at);
-  const isLastRun = staysAway(task) && plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
+  const task = getTaskAt(plan, at);
+  const isLastRun = isDownAfterTask(task) && plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
   return storage !== undefined && (task.kind !== 'shutdown' || plan.baseline !== undefined) && !isLastRun;
 }
 
 /** An action that stops the node's pods has to wait for the storage first. */
-export function needsWholeData(state: RunState): boolean {
+export function shouldAwaitStorage(state: RunState): boolean {
   const { plan, at, action } = state;
-  const isDrain = action === 'apply' && isDrainedFor(upgradeIn(taskAt(plan, at)));
-  return isStorageWatched(state) && (actions[action].takesDown || isDrain);
+  const isDrain = action === 'apply' && shouldDrainForStep(getKubeUpgrade(getTaskAt(plan, at)));
+  return isStorageWatched(state) && (infoByAction[action].takesDown || isDrain);
 }
 
 export const isAwaitingStorage = ({ phase, isGatePassed, finalProblems }: RunState): boolean =>
   phase === 'between' && isGatePassed && finalProblems === undefined;
 
-export const withStorage = (state: RunState, patch: Partial<StorageWait>): RunState =>
+export const withStorageWait = (state: RunState, patch: Partial<StorageWaitState>): RunState =>
   state.storage ? { ...state, storage: { ...state.storage, ...patch } } : state;
 
 /** A node that failed in one of these conditions never went down. */
-const stillUp: readonly Condition[] = ['untouched', 'installed, not rebooted', 'perhaps installed', 'staged'];
+const stillUpConditions: readonly NodeCondition[] = [
+  'untouched',
+  'installed, not rebooted',
+  'perhaps installed',
+  'staged',
+];
 
-export const stay = (state: RunState): Advance => ({ state, effects: [] });
+export const withoutEffects = (state: RunState): RunTransition => ({ state, effects: [] });
 
-export function withOwn(state: RunState, patch: Partial<NodeState>): RunState {
+export function withNodeState(state: RunState, patch: Partial<RunNodeState>): RunState {
   return {
     ...state,
     nodes: state.nodes.map((node, index) => (index === state.at ? { ...node, ...patch } : node)),
@@ -68,17 +83,17 @@ export function withOwn(state: RunState, patch: Partial<NodeState>): RunState {
  * Starts the next phase before a node's confirmation: preparation, soak and gate, storage wait, and then the check.
  * @param isWaitOver - true if the storage wait has just ended; after a pause or a restart, the wait is repeated
  */
-export function proceed(state: RunState, isWaitOver = false): Advance {
+export function proceedToNextPhase(state: RunState, isWaitOver = false): RunTransition {
   const turn = getCurrentStep(state);
-  if (!turn) return end(state, 'complete', []);
+  if (!turn) return endRun(state, 'complete', []);
   const ticket = state.ticket + 1;
-  const next = { ...withStorage(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
+  const next = { ...withStorageWait(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
   if (state.finalProblems) return { state: { ...next, phase: 'between' }, effects: [{ type: 'final check', ticket }] };
   if (!state.isPrepared) return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
   if (!state.isGatePassed) return { state: { ...next, phase: 'between' }, effects: [{ type: 'gate', ticket }] };
-  if (!isWaitOver && needsWholeData(state)) {
-    const isRepair = turn.own.state === 'failed' && !stillUp.includes(turn.own.condition);
-    const waiting = withStorage({ ...next, phase: 'between' }, { isRepair });
+  if (!isWaitOver && shouldAwaitStorage(state)) {
+    const isRepair = turn.own.state === 'failed' && !stillUpConditions.includes(turn.own.condition);
+    const waiting = withStorageWait({ ...next, phase: 'between' }, { isRepair });
     return { state: waiting, effects: [{ type: 'await storage', ticket }] };
   }
   const { action } = state;
@@ -87,18 +102,18 @@ export function proceed(state: RunState, isWaitOver = false): Advance {
 }
 
 /** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
-export function halt(state: RunState, reasons: readonly string[], disturbances = reasons): Advance {
+export function haltRun(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
   const hasFailed = getCurrentStep(state)?.own.state === 'failed';
-  return stay({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
+  return withoutEffects({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */
-export function watchAgain(state: RunState, reasons: readonly string[] = []): Advance {
+export function resumeWatchingNode(state: RunState, reasons: readonly string[] = []): RunTransition {
   const [turn, { step }] = [getCurrentStep(state), state];
-  if (!turn || !step) return stay(state);
+  if (!turn || !step) return withoutEffects(state);
   return {
     state: {
-      ...withOwn(state, { state: 'working', seen: null }),
+      ...withNodeState(state, { state: 'working', seen: null }),
       phase: 'working',
       action: turn.task.kind,
       asked: null,
@@ -109,50 +124,55 @@ export function watchAgain(state: RunState, reasons: readonly string[] = []): Ad
 }
 
 /** Only disturbances are returned, because a pause by the user does not explain why a node failed. */
-export const disturbancesOfStep = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
+export const getStepDisturbances = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
   pauseWanted ? disturbances : [];
 
 /** The node keeps its present condition. By default, the step's disturbances are given as the reasons. */
-export function fail(state: RunState, reasons: readonly string[] = disturbancesOfStep(state)): RunState {
-  return { ...withOwn(state, { state: 'failed' }), phase: 'failed', pauseWanted: null, reasons };
+export function failCurrentNode(state: RunState, reasons: readonly string[] = getStepDisturbances(state)): RunState {
+  return { ...withNodeState(state, { state: 'failed' }), phase: 'failed', pauseWanted: null, reasons };
 }
 
 /** A paused run stays paused. */
-export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
+export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): RunTransition {
   const wasTouched = (getCurrentStep(state)?.own.starts ?? 0) > 0;
   const next: RunState = {
-    ...withStorage(withOwn(state, patch), { overridden: [] }),
+    ...withStorageWait(withNodeState(state, patch), { overridden: [] }),
     at: state.at + 1,
     step: null,
-    action: taskAt(state.plan, state.at + 1).kind,
+    action: getTaskAt(state.plan, state.at + 1).kind,
     isGatePassed: state.isGatePassed && !wasTouched,
     pauseWanted: null,
     ...(state.failedDrain && { failedDrain: undefined }),
   };
   if (!getCurrentStep(next)) {
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
-    return isCheckDue ? proceed({ ...next, at: state.at, finalProblems: [] }) : end(next, 'complete', []);
+    return isCheckDue ? proceedToNextPhase({ ...next, at: state.at, finalProblems: [] }) : endRun(next, 'complete', []);
   }
-  const skipped = skippedBefore(next);
+  const skipped = describeSkippedStep(next);
   if (state.pauseWanted || skipped.length > 0) {
-    return halt(next, [...(state.pauseWanted ?? []), ...skipped], [...disturbancesOfStep(state), ...skipped]);
+    return haltRun(next, [...(state.pauseWanted ?? []), ...skipped], [...getStepDisturbances(state), ...skipped]);
   }
-  return state.phase === 'paused' ? stay(next) : proceed(next);
+  return state.phase === 'paused' ? withoutEffects(next) : proceedToNextPhase(next);
 }
 
 /** A step may depend on an earlier step of its node. If that was skipped, the user decides how to continue. */
-function skippedBefore({ plan, nodes, at }: RunState): readonly string[] {
+function describeSkippedStep({ plan, nodes, at }: RunState): readonly string[] {
   const node = plan.nodes[at];
   const last = plan.nodes.findLastIndex(({ address }, index) => index < at && address === node?.address);
   if (nodes[last]?.state !== 'skipped') return [];
-  return [`the ${actions[taskAt(plan, last).kind].noun} of ${node?.name} was skipped`];
+  return [`the ${infoByAction[getTaskAt(plan, last).kind].noun} of ${node?.name} was skipped`];
 }
 
 /** Ends the run with the results of the final check. */
-export const finish = (state: RunState): Advance => end({ ...state, at: state.nodes.length }, 'complete', []);
+export const finishFinalCheck = (state: RunState): RunTransition =>
+  endRun({ ...state, at: state.nodes.length }, 'complete', []);
 
-export function end(state: RunState, outcome: NonNullable<RunState['outcome']>, reasons: readonly string[]): Advance {
-  return report({ ...state, phase: 'ended', outcome, asked: null, pauseWanted: null, reasons });
+export function endRun(
+  state: RunState,
+  outcome: NonNullable<RunState['outcome']>,
+  reasons: readonly string[],
+): RunTransition {
+  return withReportEffect({ ...state, phase: 'ended', outcome, asked: null, pauseWanted: null, reasons });
 }
 
-export const report = (state: RunState): Advance => ({ state, effects: [{ type: 'report' }] });
+export const withReportEffect = (state: RunState): RunTransition => ({ state, effects: [{ type: 'report' }] });

@@ -1,9 +1,9 @@
-import type { Method } from '../apply/change.ts';
-import type { ChangedPods } from '../apply/derived.ts';
-import type { Role } from '../node.ts';
-import type { Afterwards, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
-import type { BlockerOverride, CheckId, Choices, PlannedCommand, TalosStep } from '../preflight/plan.ts';
-import type { StorageBlocker, Tolerated } from '../storage/obstacles.ts';
+import type { ApplyMethod } from '../apply/change.ts';
+import type { StaticPodGroups } from '../apply/derived.ts';
+import type { NodeRole } from '../node.ts';
+import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
+import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
+import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/obstacles.ts';
 
 /** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
@@ -15,13 +15,13 @@ export type RunOverride = BlockerOverride<CheckId | PowerCheckId, string | null>
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
 
 /** This is one step of a run: a node and its expected result, frozen when the run starts. */
-export interface RunNode {
+export interface RunPlanNode {
   readonly address: string;
   /** This is the host name, or the address if that is unknown. The user types it to confirm a control plane. */
   readonly name: string;
   /** This is the node id, or null if it was unknown. A step does not start if another machine responds. */
   readonly identity: string | null;
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   readonly fromVersion: string;
   /** This equals `fromVersion` unless the step is an upgrade. */
   readonly toVersion: string;
@@ -46,11 +46,11 @@ export interface RunPlan {
   /** This task applies to every step that has none of its own. */
   readonly task: RunTask;
   /** This is the step of the upgrade path, or null if the run is not a Talos upgrade. */
-  readonly step: TalosStep | null;
+  readonly step: TalosUpgradeStep | null;
   /** The preflight before each node uses these choices to plan again. */
-  readonly choices: Choices;
+  readonly choices: UpgradeChoices;
   /** These are the steps, in order. A node may appear several times. */
-  readonly nodes: readonly RunNode[];
+  readonly nodes: readonly RunPlanNode[];
   /** The run waits this many seconds between two nodes. */
   readonly soak: number;
   /** If set, this command must exit with 0 between two nodes. */
@@ -64,7 +64,7 @@ export interface RunPlan {
   /** This many control planes outside the run are sure to keep the old etcd. */
   readonly controlPlanesStaying: number;
   /** These manual steps remain after the last node. */
-  readonly afterwards: readonly Afterwards[];
+  readonly afterwards: readonly FollowUpStep[];
   /** This is omitted if no storage system was found. */
   readonly storage?: PlannedStorage | undefined;
   /**
@@ -77,13 +77,13 @@ export interface RunPlan {
 interface PlannedStorage {
   readonly systems: readonly { readonly id: string; readonly title: string }[];
   /** These problems existed when the user accepted the plan. The run waits for them only if they get worse. */
-  readonly accepted: readonly Tolerated[];
+  readonly accepted: readonly AcceptedStorageBlocker[];
   /** The operators lift these disruption budgets. They are saved in case a system cannot be read later. */
   readonly budgets: readonly string[];
 }
 
 /** Before a node goes down, the run waits until the storage is healthy. */
-export interface StorageWait {
+export interface StorageWaitState {
   /** The run is currently waiting for these blockers to clear. */
   readonly awaited: readonly StorageBlocker[];
   /** The user chose not to wait for these blockers. That applies to the current step only. */
@@ -110,7 +110,7 @@ interface WorkloadId {
 }
 
 /** This records what ran on a node before it went down. */
-export interface NotedWorkloads {
+export interface WorkloadBaseline {
   /** This is null if the node was not registered in Kubernetes. */
   readonly kubernetesName: string | null;
   /** This is null if the extensions were unknown. */
@@ -120,11 +120,11 @@ export interface NotedWorkloads {
   /** These workloads were already broken, so they do not count. */
   readonly broken: readonly WorkloadId[];
   /** Journals of older versions lack this field. */
-  readonly faults?: NotedFaults | undefined;
+  readonly faults?: FaultBaseline | undefined;
 }
 
 /** This records what the doctor found on a node before it went down. */
-export interface NotedFaults {
+export interface FaultBaseline {
   /** These are the commands of the checks that could be read. Only those checks are compared. */
   readonly read: readonly string[];
   /** These are the keys of the findings of those checks. */
@@ -140,7 +140,7 @@ export interface WorkloadReport {
   readonly problems: readonly string[];
 }
 
-export interface Before {
+export interface NodeBeforeStep {
   readonly version: string;
   readonly bootId: string | null;
   readonly bootMarker: string | null;
@@ -150,11 +150,11 @@ export interface Before {
   /** This is null for workers. */
   readonly memberId: string | null;
   /** This is set only if the step applies a configuration. */
-  readonly configuration?: Replacement | undefined;
+  readonly configuration?: ConfigReplacement | undefined;
   /** If true, the run drains the node and waits for its volumes before talosctl starts. */
   readonly isDrainedFirst?: boolean | undefined;
   /** This is set only for a node that goes down and comes back. Journals before version 5 lack it. */
-  readonly workloads?: NotedWorkloads | undefined;
+  readonly workloads?: WorkloadBaseline | undefined;
   /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
   /** This is the version of the default boot entry. It is set only if it is known and not the running version. */
@@ -162,17 +162,17 @@ export interface Before {
 }
 
 /** `from` and `to` are the digests of the old and the new configuration. */
-export interface Replacement {
-  readonly method: Method;
+export interface ConfigReplacement {
+  readonly method: ApplyMethod;
   readonly from: string;
   readonly to: string;
   /** The trial waits for these static pods. This is omitted if none change, and in a Kubernetes upgrade. */
-  readonly pods?: ChangedPods | undefined;
+  readonly pods?: StaticPodGroups | undefined;
 }
 
 /** This is what the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
-  readonly before: Before;
+  readonly before: NodeBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
   /** If true, the command targets a different address of the node than planned (see `aimCommand`). */
@@ -194,7 +194,7 @@ export interface RunSnapshot {
 }
 
 /** This is the state of the node at one moment. A field is null if the node did not report it. */
-export interface Observation {
+export interface RunNodeObservation {
   readonly answers: boolean;
   /** This is the endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
   readonly through?: string | undefined;
@@ -227,7 +227,7 @@ export interface Observation {
 }
 
 /** Every step, including one that fails, leaves its node in one of these conditions. */
-export type Condition =
+export type NodeCondition =
   | 'untouched'
   | 'installed, not rebooted'
   /** talosctl is gone and its last output is unclear, so the next boot may start the new system. */
@@ -252,7 +252,7 @@ export type Condition =
   | 'configured';
 
 export interface StepVerdict {
-  readonly condition: Condition;
+  readonly condition: NodeCondition;
   /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
   /** This is set if the previous configuration is back but the node has not recovered. */
@@ -262,26 +262,26 @@ export interface StepVerdict {
 }
 
 /** `unknown` means that talosctl is gone and its exit code was not recorded. */
-export type StepEnd = { readonly kind: 'code'; readonly code: number } | { readonly kind: 'unknown' };
+export type TalosctlExit = { readonly kind: 'code'; readonly code: number } | { readonly kind: 'unknown' };
 
 /** An action is started on a node. `keep` makes a trial configuration permanent. */
-export type Action = RunTask['kind'] | 'keep';
+export type RunAction = RunTask['kind'] | 'keep';
 
 /** This says whether the new system is on the disk and ready to boot, according to talosctl's output. */
-export type Installed = 'yes' | 'no' | 'not known';
+export type InstallStatus = 'yes' | 'no' | 'not known';
 
 /** This is one talosctl command that changes a node. Once confirmed, it may be running even without a recorded start. */
-export interface Step {
+export interface StepAttempt {
   /** The ticket is unique within the run. */
   readonly ticket: number;
-  readonly action: Action;
+  readonly action: RunAction;
   readonly command: PlannedCommand;
   /** This is true once the start is recorded. If it is false, the command may have been started anyway. */
   readonly isStarted: boolean;
   /** This is null while talosctl may still be running. */
-  readonly end: StepEnd | null;
+  readonly end: TalosctlExit | null;
   /** This value is final once talosctl has ended. */
-  readonly installed: Installed;
+  readonly installed: InstallStatus;
   /** This is true if talosctl reported that the node completed the shutdown or reset. */
   readonly isSequenceDone: boolean;
   /** This is true once the trial's time, plus a margin of a few seconds, has passed. */
@@ -293,11 +293,11 @@ export interface Step {
   /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */
   readonly isLostInDrain?: boolean | undefined;
   /** This earlier state is restored if the command turns out never to have run. */
-  readonly prior: { readonly step: Step | null; readonly node: NodeState };
+  readonly prior: { readonly step: StepAttempt | null; readonly node: RunNodeState };
 }
 
 /** Only the user can make these choices. */
-export type Choice =
+export type RunUserChoice =
   | 'retry'
   /** This watches the node again until there is a verdict. It starts nothing. */
   | 'watch'
@@ -314,7 +314,7 @@ export type Choice =
   | 'skip'
   | 'abort';
 
-export type Phase =
+export type RunPhase =
   /** The run takes the etcd snapshot and pulls images before the first node. */
   | 'preparing'
   /** The preflight for the current node is running. */
@@ -331,36 +331,36 @@ export type Phase =
   | 'failed'
   | 'ended';
 
-export interface NodeState {
+export interface RunNodeState {
   readonly state: 'waiting' | 'working' | 'done' | 'failed' | 'skipped';
   /** This counts the commands that were started on the node, or may have been. */
   readonly starts: number;
   /** This counts the node's confirmations. It is never less than `starts`. */
   readonly confirmations: number;
-  readonly condition: Condition;
+  readonly condition: NodeCondition;
   readonly reasons: readonly string[];
   /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
   /** This is the state before the current step, but with the cordon and etcd member from before the first step. */
-  readonly before: Before | null;
+  readonly before: NodeBeforeStep | null;
   /** This is the latest observation since the node's last step started or ended, if there is one. */
-  readonly seen: Observation | null;
+  readonly seen: RunNodeObservation | null;
   /** This says what the last finished upgrade left on the disk. */
-  readonly installed: Installed;
+  readonly installed: InstallStatus;
   /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
   readonly isTalosctlLeft: boolean;
 }
 
 export interface RunState {
   readonly plan: RunPlan;
-  readonly phase: Phase;
+  readonly phase: RunPhase;
   /** This is the index of the current step. */
   readonly at: number;
-  readonly nodes: readonly NodeState[];
+  readonly nodes: readonly RunNodeState[];
   /** This action is the next to be checked, confirmed and started on the current node. */
-  readonly action: Action;
+  readonly action: RunAction;
   /** This is the latest attempt on the current node, or null if there was none. */
-  readonly step: Step | null;
+  readonly step: StepAttempt | null;
   /** This is null unless a confirmation is pending. */
   readonly asked: PendingConfirmation | null;
   /** The user has already confirmed a prompt that showed these warnings. */
@@ -373,7 +373,7 @@ export interface RunState {
   /** This is false if the soak and gate still have to run before the current node. */
   readonly isGatePassed: boolean;
   /** This is missing until a storage system has been found. */
-  readonly storage?: StorageWait | undefined;
+  readonly storage?: StorageWaitState | undefined;
   /** This is set, until the next confirmation, if the run's drain failed before a command that would ignore that. */
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
   /** These are the problems found by the final check. This is missing until the last step is over. */
@@ -430,8 +430,8 @@ export type RunEvent =
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
   | ({
       readonly type: 'step ended';
-      readonly end: StepEnd;
-      readonly installed: Installed;
+      readonly end: TalosctlExit;
+      readonly installed: InstallStatus;
       /** The command ended this many ms ago. This is set only if no program was watching at the time. */
       readonly ago?: number | undefined;
       /** If true, talosctl disappeared while it was draining the node. */
@@ -441,7 +441,7 @@ export type RunEvent =
     } & NodeEffectResponse)
   /** talosctl reported that the node completed everything requested. talosctl itself may still be waiting. */
   | ({ readonly type: 'sequence done' } & NodeEffectResponse)
-  | ({ readonly type: 'observed'; readonly observation: Observation } & NodeEffectResponse)
+  | ({ readonly type: 'observed'; readonly observation: RunNodeObservation } & NodeEffectResponse)
   /** There is no point in waiting any longer. */
   | ({ readonly type: 'time is up' } & NodeEffectResponse)
   /** The trial configuration was not kept in time. */
@@ -450,7 +450,7 @@ export type RunEvent =
   | ({ readonly type: 'trial changed' } & NodeEffectResponse)
   /** The Kubernetes API refused to set or remove a cordon. */
   | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeEffectResponse)
-  | { readonly type: 'chosen'; readonly address: string; readonly choice: Choice }
+  | { readonly type: 'chosen'; readonly address: string; readonly choice: RunUserChoice }
   | ({ readonly type: 'gate passed' } & EffectResponse)
   | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)
   /** The set of storage blockers that the run waits for has changed. */
@@ -480,7 +480,7 @@ interface StepEffect {
 
 /** This effect concerns an action that was or will be started on the node. */
 interface ActionEffect extends StepEffect {
-  readonly action: Action;
+  readonly action: RunAction;
 }
 
 /** An effect tells the caller what to do. The result comes back as an event with the effect's ticket. */
@@ -504,7 +504,7 @@ export type RunEffect =
   | { readonly type: 'final check'; readonly ticket: number }
   | { readonly type: 'report' };
 
-export interface Advance {
+export interface RunTransition {
   readonly state: RunState;
   readonly effects: readonly RunEffect[];
 }

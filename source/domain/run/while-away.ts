@@ -1,9 +1,9 @@
 import { describeStepCondition } from './condition-words.ts';
 import { hasRebooted } from './health.ts';
-import type { Turn } from './kinds/kind.ts';
-import { actions } from './kinds.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { infoByAction } from './kinds.ts';
 import { getCurrentStep, isInFinalCheck } from './turn.ts';
-import type { NodeState, RunNode, RunState, Step } from './types.ts';
+import type { RunNodeState, RunPlanNode, RunState, StepAttempt } from './types.ts';
 
 /**
  * Describes what happened while nobody was watching, oldest first. `before` is the state in the journal, and `now` is
@@ -12,19 +12,19 @@ import type { NodeState, RunNode, RunState, Step } from './types.ts';
 export function describeChangesWhileAway(before: RunState, now: RunState): readonly string[] {
   if (before.phase === 'ended') return [];
   const [node, then, own] = [before.plan.nodes[before.at], before.nodes[before.at], now.nodes[before.at]];
-  const ofNode = node && then && own && before.step ? describeNodeChange(node, then, own, now) : [];
+  const nodeChanges = node && then && own && before.step ? describeNodeChange(node, then, own, now) : [];
   return [
     ...(node ? describeTalosctlChange(node, before, now) : []),
-    ...ofNode,
+    ...nodeChanges,
     ...describeHowRunContinues(before, now),
   ];
 }
 
 /** Describes what happened to a talosctl that may have been running. */
-function describeTalosctlChange(node: RunNode, before: RunState, now: RunState): readonly string[] {
+function describeTalosctlChange(node: RunPlanNode, before: RunState, now: RunState): readonly string[] {
   const { step } = before;
   if (!step || step.end !== null) return [];
-  const talosctl = `talosctl ${actions[step.action].noun} of ${node.name}`;
+  const talosctl = `talosctl ${infoByAction[step.action].noun} of ${node.name}`;
   if (now.at !== before.at) {
     const isLeft = now.nodes[before.at]?.isTalosctlLeft === true;
     return isLeft ? [`${talosctl} hangs and was left running`] : [`${talosctl} has exited`];
@@ -32,7 +32,7 @@ function describeTalosctlChange(node: RunNode, before: RunState, now: RunState):
   return [describeTalosctlStatus(talosctl, step, now)];
 }
 
-function describeTalosctlStatus(talosctl: string, { ticket }: Step, { step, reasons }: RunState): string {
+function describeTalosctlStatus(talosctl: string, { ticket }: StepAttempt, { step, reasons }: RunState): string {
   if (step?.ticket !== ticket) {
     return [`${talosctl} was never started`, reasons.join('; ')].filter(Boolean).join(': ');
   }
@@ -42,7 +42,12 @@ function describeTalosctlStatus(talosctl: string, { ticket }: Step, { step, reas
   return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
 
-function describeNodeChange(node: RunNode, then: NodeState, own: NodeState, now: RunState): readonly string[] {
+function describeNodeChange(
+  node: RunPlanNode,
+  then: RunNodeState,
+  own: RunNodeState,
+  now: RunState,
+): readonly string[] {
   const { name } = node;
   const { seen } = own;
   if (own.state === 'failed' && then.state !== 'failed') {
@@ -91,14 +96,14 @@ interface PendingQuestion {
   readonly words: string;
 }
 
-function describePendingQuestion(state: RunState, { task, node: { name } }: Turn): string | null {
+function describePendingQuestion(state: RunState, { task, node: { name } }: CurrentStep): string | null {
   const { phase, action, reasons, disturbances } = state;
-  const { noun } = actions[task.kind];
+  const { noun } = infoByAction[task.kind];
   switch (phase) {
     case 'confirming':
       return action === 'keep'
         ? `keep the new configuration of ${name}? Otherwise it reverts`
-        : `${actions[action].noun} of ${name} waits for your confirmation`;
+        : `${infoByAction[action].noun} of ${name} waits for your confirmation`;
     case 'failed':
       return `${noun} of ${name} failed; choose what to do next`;
     case 'paused':

@@ -1,40 +1,56 @@
-import { wipedText } from '../power/wiped.ts';
-import { formatCountOfTotal, listed } from '../words.ts';
-import { getConfirmationWord, rowAfter } from './choices.ts';
-import { conditionLabel, describeStepCondition } from './condition-words.ts';
-import type { Turn } from './kinds/kind.ts';
-import { rollbackResult, wentForward } from './kinds/power.ts';
-import { actions, getRunUnit, kinds, nounFor, participleFor, staysAway, stepName } from './kinds.ts';
+import { describeWipeTargets } from '../power/wiped.ts';
+import { formatCountOfTotal, formatNameList } from '../words.ts';
+import { getConfirmationWord, listAutoConfirmedNodes } from './choices.ts';
+import { describeStepCondition, getConditionLabel } from './condition-words.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { describeRollbackResult, isRolledForward } from './kinds/power.ts';
+import {
+  getActionNoun,
+  getActionParticiple,
+  getRunUnit,
+  getStepLabel,
+  infoByAction,
+  isDownAfterTask,
+  stepDefinitionByKind,
+} from './kinds.ts';
 import {
   getCurrentStep,
-  hasSucceeded,
+  getKubeUpgrade,
+  getTaskAt,
+  hasRunSucceeded,
   isAwaitingStorage,
-  isComplete,
   isInFinalCheck,
-  taskAt,
-  upgradeIn,
+  isRunComplete,
 } from './turn.ts';
-import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
+import type {
+  NodeBeforeStep,
+  RunNodeObservation,
+  RunNodeState,
+  RunPlanNode,
+  RunState,
+  RunTask,
+  TalosctlExit,
+} from './types.ts';
 
 /** The screen and `--plain` share these texts about a run. */
-export { describeDrainDelay, describeRunChoice, lateEvictions } from './choice-words.ts';
+export { describeDrainDelay, describeRunChoice, filterSlowEvictions } from './choice-words.ts';
 export { describeStepCondition } from './condition-words.ts';
 
 /** Returns e.g. "exited with code 143". */
-function describeTalosctlExit(end: StepEnd): string {
+function describeTalosctlExit(end: TalosctlExit): string {
   if (end.kind === 'unknown') return 'disappeared';
   return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
 }
 
-function describeWorkingPhase({ node }: Turn, { plan, step, action, pauseWanted }: RunState): string {
+function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pauseWanted }: RunState): string {
   const isGone = step !== null && step.end !== null;
   const text = isGone
     ? `talosctl ${describeTalosctlExit(step.end)}: checking the node`
-    : `${node.name} is being ${participleFor(step?.action ?? action, plan)}`;
+    : `${node.name} is being ${getActionParticiple(step?.action ?? action, plan)}`;
   return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
 }
 
-function describeBetweenPhase({ node }: Turn, state: RunState): string {
+function describeBetweenPhase({ node }: CurrentStep, state: RunState): string {
   if (isInFinalCheck(state)) return 'checking the cluster after the last node';
   if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
   const { plan } = state;
@@ -48,8 +64,8 @@ function describeBetweenPhase({ node }: Turn, state: RunState): string {
 function formatRolledForwardNote({ plan, nodes }: RunState): string {
   const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
     const seen = nodes[index]?.seen ?? null;
-    const isForward = plan.task.kind === 'rollback' && wentForward(fromVersion, seen);
-    return isForward ? [`${name} ${rollbackResult(fromVersion, seen)}`] : [];
+    const isForward = plan.task.kind === 'rollback' && isRolledForward(fromVersion, seen);
+    return isForward ? [`${name} ${describeRollbackResult(fromVersion, seen)}`] : [];
   });
   return forward.length === 0 ? '' : ` (${forward.join(', ')})`;
 }
@@ -58,15 +74,15 @@ function describeEndedRun(state: RunState): string {
   const { outcome, reasons, nodes, plan } = state;
   const done = nodes.filter((own) => own.state === 'done').length;
   const unit = getRunUnit(plan.nodes);
-  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
-  if (hasSucceeded(state)) return `complete: ${count}`;
-  if (isComplete(state)) return `ended with problems: ${count}`;
+  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getActionParticiple(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
+  if (hasRunSucceeded(state)) return `complete: ${count}`;
+  if (isRunComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
-function describeStepFailure({ task, own }: Turn, { plan }: RunState): string {
-  if (own.condition === kinds[task.kind].wanted) return `is ${participleFor(task.kind, plan)} now`;
+function describeStepFailure({ task, own }: CurrentStep, { plan }: RunState): string {
+  if (own.condition === stepDefinitionByKind[task.kind].wanted) return `is ${getActionParticiple(task.kind, plan)} now`;
   if (own.starts === 0) return 'was not started';
   return own.condition === 'on its way' ? 'is not finished' : 'failed';
 }
@@ -81,9 +97,9 @@ export function describeRunPhase(state: RunState): string {
         ? 'preparing: etcd snapshot, images on all nodes'
         : 'preparing: etcd snapshot';
     case 'checking':
-      if (upgradeIn(turn.task)) return `checking ${turn.node.name}: ${stepName(turn.task, state.plan)}`;
+      if (getKubeUpgrade(turn.task)) return `checking ${turn.node.name}: ${getStepLabel(turn.task, state.plan)}`;
       if (state.action === 'keep') return `comparing ${turn.node.name} with its state before the trial`;
-      return `checking ${turn.node.name} before its ${nounFor(state.action, state.plan)}`;
+      return `checking ${turn.node.name} before its ${getActionNoun(state.action, state.plan)}`;
     case 'confirming':
       return 'waiting for confirmation';
     case 'working':
@@ -107,7 +123,7 @@ export interface RunConfirmationText {
   readonly why: string;
 }
 
-function typeNameHint({ role, confirmation }: RunNode): string {
+function typeNameHint({ role, confirmation }: RunPlanNode): string {
   if (confirmation === 'cluster') return 'To confirm the last control plane, type the cluster name.';
   return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
 }
@@ -118,21 +134,22 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
   if (state.phase !== 'confirming' || !turn) return null;
   const { node, task } = turn;
   const word = getConfirmationWord(node, state.plan);
-  const row = state.action === 'apply' ? rowAfter(state) : [];
+  const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
   const what =
     row.length === 0
-      ? `Only ${node.name} will be ${participleFor(state.action, state.plan)}.`
-      : `After ${node.name}, the same follows on ${listed(row)}, unless something fails.`;
+      ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
+      : `After ${node.name}, the same follows on ${formatNameList(row)}, unless something fails.`;
   const reason =
     word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${typeNameHint(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
-      ? `wipe ${wipedText(task)}`
-      : (kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose);
+      ? `wipe ${describeWipeTargets(task)}`
+      : (stepDefinitionByKind[task.kind].repairs?.[state.action]?.purpose?.(node) ??
+        infoByAction[state.action].purpose);
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
 }
 
-const wellParts = (seen: Observation, before: Before | null): readonly string[] => [
+const listHealthyParts = (seen: RunNodeObservation, before: NodeBeforeStep | null): readonly string[] => [
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
@@ -143,7 +160,11 @@ const wellParts = (seen: Observation, before: Before | null): readonly string[] 
 ];
 
 /** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
-export function describeVerifiedFacts(node: RunNode, seen: Observation | null, before: Before | null = null): string {
+export function describeVerifiedFacts(
+  node: RunPlanNode,
+  seen: RunNodeObservation | null,
+  before: NodeBeforeStep | null = null,
+): string {
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
   const isConfigured = before?.configuration !== undefined;
@@ -153,19 +174,19 @@ export function describeVerifiedFacts(node: RunNode, seen: Observation | null, b
     ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
     ...(node.schematic !== null && seen.schematic === node.schematic ? ['schematic'] : []),
     ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
-    ...wellParts(seen, before),
+    ...listHealthyParts(seen, before),
   ];
   return `verified: ${verified.join(', ')}`;
 }
 
 function describeDoneStep(
-  node: RunNode,
-  { seen, before, isTalosctlLeft, condition }: NodeState,
+  node: RunPlanNode,
+  { seen, before, isTalosctlLeft, condition }: RunNodeState,
   task: RunTask,
 ): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
-  if (staysAway(task)) return `${condition}, now offline${left}`;
-  const result = task.kind === 'rollback' ? rollbackResult(node.fromVersion, seen) : null;
+  if (isDownAfterTask(task)) return `${condition}, now offline${left}`;
+  const result = task.kind === 'rollback' ? describeRollbackResult(node.fromVersion, seen) : null;
   return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, seen, before)}${left}`;
 }
 
@@ -176,19 +197,20 @@ function describeDoneStep(
 export function describeRunNode(state: RunState, index: number, isBrief = false): string {
   const text = describeStepStatus(state, index, isBrief);
   const { plan } = state;
-  return getRunUnit(plan.nodes) === 'step' ? `${stepName(taskAt(plan, index), plan)}: ${text}` : text;
+  return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
 }
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
   const { plan, phase, at } = state;
-  const [node, own, task] = [plan.nodes[index], state.nodes[index], taskAt(plan, index)];
+  const [node, own, task] = [plan.nodes[index], state.nodes[index], getTaskAt(plan, index)];
   if (!node || !own) return '';
   const isOver = phase === 'ended';
   if (own.state === 'done') return describeDoneStep(node, own, task);
-  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${conditionLabel(own.condition)}`;
+  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getConditionLabel(own.condition)}`;
   if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
-  if (own.starts === 0) return isOver || own.state === 'failed' ? `not ${participleFor(task.kind, plan)}` : 'waiting';
+  if (own.starts === 0)
+    return isOver || own.state === 'failed' ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
   return isBrief && index === at && !isOver
-    ? conditionLabel(own.condition)
+    ? getConditionLabel(own.condition)
     : describeStepCondition(state, index).heading;
 }

@@ -1,9 +1,9 @@
-import { formatLastEvent, formatServiceState, isDown } from '../health.ts';
-import { lastValue } from '../loaded.ts';
-import type { NodeRecord, Service } from '../node.ts';
+import { formatLastEvent, formatServiceState, isServiceDown } from '../health.ts';
+import { getLastValue } from '../loaded.ts';
+import type { NodeRecord, TalosService } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
-import type { NotedWorkloads, Observation, WorkloadKind, WorkloadReport } from './types.ts';
+import type { RunNodeObservation, WorkloadBaseline, WorkloadKind, WorkloadReport } from './types.ts';
 
 /** A workload belongs to one node, so it has to start there again after a reboot. */
 export interface Workload {
@@ -31,15 +31,15 @@ export interface WorkloadReading {
 }
 
 /** The kubelet appends the node's name to a static pod's name, so that suffix is removed. */
-export const staticPodId = (name: string, node: string | null): string =>
+export const getStaticPodId = (name: string, node: string | null): string =>
   node !== null && name.endsWith(`-${node}`) ? name.slice(0, -node.length - 1) : name;
 
-function staticPodWorkload(pod: StaticPod, node: string | null): Workload {
+function staticPodToWorkload(pod: StaticPod, node: string | null): Workload {
   const { id, isReady, phase, waiting, lastExit, restarts, running } = pod;
   const exit = lastExit?.code ? `exit code ${lastExit.code}` : null;
   return {
     kind: 'static pod',
-    id: staticPodId(id, node),
+    id: getStaticPodId(id, node),
     name: id,
     problem: isReady || phase === 'Succeeded' ? null : (waiting ?? exit ?? pod.unmet[0] ?? ''),
     restarts: restarts ?? 0,
@@ -48,21 +48,21 @@ function staticPodWorkload(pod: StaticPod, node: string | null): Workload {
 }
 
 /** Only extension services are tracked. Talos' own must be healthy after every step, whatever their earlier state. */
-function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
+function servicesToWorkloads(services: readonly TalosService[]): readonly Workload[] {
   return services
     .filter(({ id }) => id.startsWith('ext-'))
     .map((service) => ({
       kind: 'service',
       id: service.id,
       name: service.id,
-      problem: isDown(service) ? `${formatServiceState(service)}: ${formatLastEvent(service)}` : null,
+      problem: isServiceDown(service) ? `${formatServiceState(service)}: ${formatLastEvent(service)}` : null,
       restarts: 0,
       ...(service.state === 'Failed' && { failure: 'given up' }),
     }));
 }
 
 /** The API server's pod counts as ready whenever its process exists, so the server itself is probed. */
-const apiServerWorkload = (server: ApiServerState): Workload => ({
+const apiServerToWorkload = (server: ApiServerState): Workload => ({
   kind: 'API server',
   id: 'kube-apiserver',
   name: 'kube-apiserver',
@@ -94,12 +94,12 @@ export function buildWorkloadReading({
   const listed = 'problem' in pods ? { workloads: [], deletedDaemonSets: [] } : pods;
   return {
     kubernetesName,
-    extensions: (record && lastValue(record.facts.extensions))?.list.map(({ name }) => name) ?? null,
+    extensions: (record && getLastValue(record.facts.extensions))?.list.map(({ name }) => name) ?? null,
     workloads: [
       ...listed.workloads,
-      ...(staticPods ?? []).map((pod) => staticPodWorkload(pod, kubernetesName)),
-      ...(server ? [apiServerWorkload(server)] : []),
-      ...serviceWorkloads(services ?? []),
+      ...(staticPods ?? []).map((pod) => staticPodToWorkload(pod, kubernetesName)),
+      ...(server ? [apiServerToWorkload(server)] : []),
+      ...servicesToWorkloads(services ?? []),
     ],
     unread: {
       ...('problem' in pods && { 'DaemonSet pod': pods.problem }),
@@ -110,12 +110,12 @@ export function buildWorkloadReading({
   };
 }
 
-type Identity = Pick<Workload, 'kind' | 'id'>;
+type WorkloadIdentity = Pick<Workload, 'kind' | 'id'>;
 
-const getWorkloadKey = ({ kind, id }: Identity): string => `${kind} ${id}`;
+const getWorkloadKey = ({ kind, id }: WorkloadIdentity): string => `${kind} ${id}`;
 
 /** Talos and Kubernetes both report a static pod. If they disagree, the worse report counts. */
-function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
+function indexWorkloads(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
   const worstLast = workloads.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
   return new Map(worstLast.map((one) => [getWorkloadKey(one), one]));
 }
@@ -124,9 +124,9 @@ function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
  * Records what must work again after the node's reboot.
  * @param earlier - the baseline from before a failed attempt, so that whatever the attempt broke is still expected
  */
-export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads): NotedWorkloads {
-  const now = byKey(reading.workloads);
-  const expected = new Map<string, Identity>(earlier?.ready.map((one) => [getWorkloadKey(one), one]));
+export function recordWorkloadBaseline(reading: WorkloadReading, earlier?: WorkloadBaseline): WorkloadBaseline {
+  const now = indexWorkloads(reading.workloads);
+  const expected = new Map<string, WorkloadIdentity>(earlier?.ready.map((one) => [getWorkloadKey(one), one]));
   for (const [key, one] of now) if (one.problem === null) expected.set(key, one);
   return {
     kubernetesName: reading.kubernetesName,
@@ -137,7 +137,7 @@ export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads
 }
 
 /** This describes a workload that worked before the reboot and does not now. */
-interface Regression {
+interface WorkloadRegression {
   readonly text: string;
   /** This is true if waiting will not help. */
   readonly isFinal: boolean;
@@ -146,9 +146,9 @@ interface Regression {
 }
 
 /** Pods often fail a few times until the network is up. The kubelet's back-off for five restarts totals 150 s. */
-const crashLoopRestarts = 5;
+const minCrashLoopRestarts = 5;
 
-const titles: Readonly<Record<WorkloadKind, string>> = {
+const workloadKindLabels: Readonly<Record<WorkloadKind, string>> = {
   'static pod': 'the static pod',
   'DaemonSet pod': 'the pod',
   service: 'the service',
@@ -156,53 +156,56 @@ const titles: Readonly<Record<WorkloadKind, string>> = {
 };
 
 function isRemovedOnPurpose(
-  { kind, id }: Identity,
-  noted: NotedWorkloads,
+  { kind, id }: WorkloadIdentity,
+  baseline: WorkloadBaseline,
   reading: WorkloadReading,
   isReconfigured: boolean,
 ): boolean {
   if (kind === 'DaemonSet pod') return reading.deletedDaemonSets.includes(id);
-  const hasLostExtension = noted.extensions?.some((name) => reading.extensions?.includes(name) === false);
+  const hasLostExtension = baseline.extensions?.some((name) => reading.extensions?.includes(name) === false);
   return isReconfigured || (kind === 'service' && hasLostExtension === true);
 }
 
-function notReady({ kind, name, problem, failure, restarts }: Workload, restartsBefore: number): Regression {
-  const isLooping = failure === 'backing off' && restarts - restartsBefore >= crashLoopRestarts;
-  const text = `${titles[kind]} ${name} is no longer ready${problem ? `: ${problem}` : ''}`;
+function toNotReadyRegression(
+  { kind, name, problem, failure, restarts }: Workload,
+  restartsBefore: number,
+): WorkloadRegression {
+  const isLooping = failure === 'backing off' && restarts - restartsBefore >= minCrashLoopRestarts;
+  const text = `${workloadKindLabels[kind]} ${name} is no longer ready${problem ? `: ${problem}` : ''}`;
   return { text, isFinal: isLooping || failure === 'given up' };
 }
 
 /** `isReconfigured` means that a new configuration may have renamed the node or removed static pods and services. */
 export function findWorkloadRegressions(
-  noted: NotedWorkloads,
+  baseline: WorkloadBaseline,
   reading: WorkloadReading,
   isReconfigured: boolean,
-): readonly Regression[] {
-  const [oldName, name] = [noted.kubernetesName, reading.kubernetesName];
+): readonly WorkloadRegression[] {
+  const [oldName, name] = [baseline.kubernetesName, reading.kubernetesName];
   if (!isReconfigured && oldName !== null && name !== null && name !== oldName) {
     const text = `it came back as ${name}: the Node ${oldName} keeps its labels and local volumes, and stays NotReady; set its host name in the machine configuration`;
     return [{ text, isFinal: true }];
   }
-  const now = byKey(reading.workloads);
-  const all = noted.ready.flatMap((before): readonly Regression[] => {
+  const now = indexWorkloads(reading.workloads);
+  const all = baseline.ready.flatMap((before): readonly WorkloadRegression[] => {
     const { kind, id } = before;
     const [one, unread] = [now.get(getWorkloadKey(before)), reading.unread[kind]];
     if (!one && unread !== undefined) {
       return [{ text: `its ${kind}s cannot be read: ${unread}`, isFinal: false, isUnknown: true }];
     }
     if (!one) {
-      const what = kind === 'DaemonSet pod' ? `the pod of the DaemonSet ${id}` : `${titles[kind]} ${id}`;
-      const isRemoved = isRemovedOnPurpose(before, noted, reading, isReconfigured);
+      const what = kind === 'DaemonSet pod' ? `the pod of the DaemonSet ${id}` : `${workloadKindLabels[kind]} ${id}`;
+      const isRemoved = isRemovedOnPurpose(before, baseline, reading, isReconfigured);
       return isRemoved ? [] : [{ text: `${what} ran before, and is missing`, isFinal: false }];
     }
-    return one.problem === null ? [] : [notReady(one, before.restarts)];
+    return one.problem === null ? [] : [toNotReadyRegression(one, before.restarts)];
   });
   const distinct = [...new Map(all.map((one) => [one.text, one])).values()];
   return distinct.toSorted((a, b) => Number(b.isFinal) - Number(a.isFinal));
 }
 
 /** The timeout is generous because a GPU plugin or a new image can take minutes to become ready. */
-export const workloadStartMs = 5 * 60_000;
+export const workloadStartTimeoutMs = 5 * 60_000;
 
 /** This state is carried between observations of a rebooted node. Times are in ms since the epoch. */
 export interface WorkloadTimer {
@@ -212,35 +215,35 @@ export interface WorkloadTimer {
   readonly steady: { readonly since: number; readonly restarts: ReadonlyMap<string, number> } | null;
 }
 
-export const newWorkloadTimer: WorkloadTimer = { runningSince: null, steady: null };
+export const initialWorkloadTimer: WorkloadTimer = { runningSince: null, steady: null };
 
-interface WorkloadQuestion {
-  readonly noted: NotedWorkloads;
+interface WorkloadAssessmentInput {
+  readonly noted: WorkloadBaseline;
   readonly reading: WorkloadReading;
   readonly isReconfigured: boolean;
-  readonly node: Pick<Observation, 'stage' | 'kubernetesReady'>;
+  readonly node: Pick<RunNodeObservation, 'stage' | 'kubernetesReady'>;
   readonly at: number;
   /** All workloads must stay ready for this long. */
   readonly steadyMs: number;
 }
 
 /** Workloads must stay ready for a while, because a pod without a probe looks ready between its crashes. */
-export function judgeWorkloads(
-  { noted, reading, isReconfigured, node, at, steadyMs }: WorkloadQuestion,
+export function assessWorkloads(
+  { noted: baseline, reading, isReconfigured, node, at, steadyMs }: WorkloadAssessmentInput,
   timer: WorkloadTimer,
 ): { readonly report: WorkloadReport; readonly timer: WorkloadTimer } {
   const isRunning = node.stage === 'running';
   const runningSince = isRunning ? (timer.runningSince ?? at) : null;
-  const now = byKey(reading.workloads);
-  const expected = noted.ready.flatMap((one) => now.get(getWorkloadKey(one)) ?? []);
+  const now = indexWorkloads(reading.workloads);
+  const expected = baseline.ready.flatMap((one) => now.get(getWorkloadKey(one)) ?? []);
   const restarted = expected
     .filter((one) => one.problem === null)
     .filter((one) => one.restarts !== (timer.steady?.restarts.get(getWorkloadKey(one)) ?? one.restarts))
-    .map(({ kind, name }) => ({ text: `${titles[kind]} ${name} has restarted again`, isFinal: false }));
-  const regressions = [...findWorkloadRegressions(noted, reading, isReconfigured), ...restarted];
+    .map(({ kind, name }) => ({ text: `${workloadKindLabels[kind]} ${name} has restarted again`, isFinal: false }));
+  const regressions = [...findWorkloadRegressions(baseline, reading, isReconfigured), ...restarted];
   // Until its kubelet reports, Kubernetes still lists the pods as they were before the reboot.
   if (regressions.length > 0 || runningSince === null || node.kubernetesReady === false) {
-    const isLate = runningSince !== null && at - runningSince >= workloadStartMs;
+    const isLate = runningSince !== null && at - runningSince >= workloadStartTimeoutMs;
     const isBroken = isRunning && regressions.some(({ isFinal }) => isFinal || isLate);
     const problems = isRunning ? regressions.map(({ text }) => text) : [];
     return {
@@ -252,7 +255,7 @@ export function judgeWorkloads(
     since: at,
     restarts: new Map(expected.map((one) => [getWorkloadKey(one), one.restarts])),
   };
-  const isSteady = noted.ready.length === 0 || at - steady.since >= steadyMs;
+  const isSteady = baseline.ready.length === 0 || at - steady.since >= steadyMs;
   const problems = isSteady ? [] : [`its pods and services must stay ready for ${steadyMs / 1000} s`];
   return { report: { state: isSteady ? 'steady' : 'settling', problems }, timer: { runningSince, steady } };
 }

@@ -14,7 +14,7 @@ export interface UncheckedStorage {
 }
 
 /** These products keep replicas on the nodes. Driver names are from book/src/drivers.md in kubernetes-csi/docs. */
-const replicated: readonly (readonly [driver: RegExp, title: string])[] = [
+const replicatedDrivers: readonly (readonly [driver: RegExp, title: string])[] = [
   [/linstor/, 'LINSTOR'],
   [/mayastor/, 'OpenEBS Mayastor'],
   [/^cstor\./, 'OpenEBS cStor'],
@@ -29,7 +29,7 @@ const replicated: readonly (readonly [driver: RegExp, title: string])[] = [
 ];
 
 /** These drivers keep no replicas on the nodes. */
-const withoutReplicas: readonly RegExp[] = [
+const unreplicatedDriverPatterns: readonly RegExp[] = [
   // The data is on the disks of one node.
   /(^|[.-])(local|hostpath|rawfile|lvm|zfs)([.-]|$)|topolvm|directpv|direct-csi/,
   // The data is on a file server or a storage appliance.
@@ -46,15 +46,15 @@ const withoutReplicas: readonly RegExp[] = [
  * A driver in neither list counts only if it has persistent volumes, as many only mount secrets or certificates.
  * @param checkedSystems - the ids of the storage systems that were found
  */
-export function uncheckedStorage(
+export function findUncheckedStorage(
   drivers: readonly CsiDriver[],
   checkedSystems: readonly string[],
 ): readonly UncheckedStorage[] {
   const unchecked = drivers.flatMap(({ name, volumes }): UncheckedStorage[] => {
-    const [, title] = replicated.find(([driver]) => driver.test(name)) ?? [];
+    const [, title] = replicatedDrivers.find(([driver]) => driver.test(name)) ?? [];
     if (title !== undefined) return [{ title, isReplicated: true }];
     const isChecked = name === 'driver.longhorn.io' && checkedSystems.includes('longhorn');
-    const isHarmless = volumes === 0 || withoutReplicas.some((driver) => driver.test(name));
+    const isHarmless = volumes === 0 || unreplicatedDriverPatterns.some((driver) => driver.test(name));
     return isChecked || isHarmless ? [] : [{ title: name, isReplicated: false }];
   });
   return [...new Map(unchecked.map((one) => [one.title, one])).values()];

@@ -1,5 +1,5 @@
 import { limitLines } from '../words.ts';
-import type { Damage, Hazard, StorageReading } from './types.ts';
+import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
 /** This is a storage-related reason not to take a node down yet. */
 export interface StorageBlocker {
@@ -11,17 +11,19 @@ export interface StorageBlocker {
   readonly remedy: string | null;
 }
 
-export type Tolerated = Pick<StorageBlocker, 'key' | 'extent'>;
+export type AcceptedStorageBlocker = Pick<StorageBlocker, 'key' | 'extent'>;
 
 /** Accepting a blocker does not cover a larger extent of it. */
-export const isBlockerAccepted = (known: readonly Tolerated[], { key, extent }: Tolerated): boolean =>
-  known.some((one) => one.key === key && one.extent >= extent);
+export const isBlockerAccepted = (
+  accepted: readonly AcceptedStorageBlocker[],
+  { key, extent }: AcceptedStorageBlocker,
+): boolean => accepted.some((one) => one.key === key && one.extent >= extent);
 
-export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: Damage): StorageBlocker {
+export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: DataDamage): StorageBlocker {
   return { key: `${key} ${gravity}`, extent, message, remedy };
 }
 
-export function hazardToBlocker({ key, node, message, remedy }: Hazard): StorageBlocker {
+export function hazardToBlocker({ key, node, message, remedy }: NodeHazard): StorageBlocker {
   return { key: `${key} on ${node}`, extent: 0, message, remedy };
 }
 
@@ -31,7 +33,7 @@ export function makeUnreadableBlocker(id: string, title: string, problem: string
 }
 
 /** Explains why the state of a system is wholly or partly unknown. Returns null if it is fully known. */
-export function storageProblem(reading: StorageReading): string | null {
+export function getStorageReadProblem(reading: StorageReading): string | null {
   if ('problem' in reading) return reading.problem;
   return reading.state.damages.flatMap(({ problem }) => problem ?? []).join('; ') || null;
 }
@@ -39,16 +41,16 @@ export function storageProblem(reading: StorageReading): string | null {
 const maxListedProblems = 3;
 
 /** Joins the first few sentences and adds a count of the rest. */
-export function problemSummary(problems: readonly string[]): string {
+export function summarizeProblems(problems: readonly string[]): string {
   return limitLines(problems, maxListedProblems).join('; ');
 }
 
 export const summarizeStorageBlockers = (blockers: readonly StorageBlocker[]): string =>
-  problemSummary(blockers.map(({ message }) => message));
+  summarizeProblems(blockers.map(({ message }) => message));
 
 /** This selects which blockers count. A system that cannot be read always counts. */
 export interface StorageBlockerScope {
-  readonly hazards: (hazard: Hazard) => boolean;
+  readonly hazards: (hazard: NodeHazard) => boolean;
   readonly damages: boolean;
   readonly absentNodes: boolean;
 }
@@ -76,16 +78,16 @@ export function listStorageBlockers(
 }
 
 /** This maps each system's status to the first `checkedAt` that was read after the last node came back. */
-export type StatusMarks = ReadonlyMap<string, number>;
+export type FirstStatusTimes = ReadonlyMap<string, number>;
 
 /**
  * Finds systems whose status may predate the return of the last node. The cluster's clock may differ from the local
  * one, so a status counts as fresh only once its timestamp has changed.
  */
-export function outdatedStatuses(
+export function findOutdatedStatuses(
   readings: readonly StorageReading[],
-  before: StatusMarks,
-): { readonly obstacles: readonly StorageBlocker[]; readonly marks: StatusMarks } {
+  before: FirstStatusTimes,
+): { readonly obstacles: readonly StorageBlocker[]; readonly marks: FirstStatusTimes } {
   const marks = new Map(before);
   const blockers = readings.flatMap((reading) => {
     const { id, title } = reading;

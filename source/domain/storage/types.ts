@@ -1,5 +1,5 @@
 /** An issue is shown to the user. Its `key` stays the same while it lasts, so it can be accepted or overridden. */
-interface Concern {
+interface StorageIssue {
   /** The key is unique in the cluster, e.g. "longhorn/degraded/pvc-1". */
   readonly key: string;
   /** This is the name that users know, e.g. "media/photos". */
@@ -10,7 +10,7 @@ interface Concern {
 }
 
 /** Describes data that is currently degraded or unavailable. */
-export interface Damage extends Concern {
+export interface DataDamage extends StorageIssue {
   /**
    * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
    * never waited for.
@@ -31,7 +31,7 @@ export interface Damage extends Concern {
 }
 
 /** A hazard is a reason not to take a particular node down. */
-export interface Hazard extends Concern {
+export interface NodeHazard extends StorageIssue {
   /** This is the node's name in Kubernetes. */
   readonly node: string;
   readonly status: 'blocked' | 'warning';
@@ -52,8 +52,8 @@ export interface DataCopy {
 
 /** Holds the evaluated state of one storage system or database operator. */
 export interface StorageState {
-  readonly damages: readonly Damage[];
-  readonly hazards: readonly Hazard[];
+  readonly damages: readonly DataDamage[];
+  readonly hazards: readonly NodeHazard[];
   readonly copies: readonly DataCopy[];
   /**
    * The operator lifts these budgets (NAMESPACE/NAME) once a node is cordoned, so they block no plan. If one will not
@@ -63,7 +63,7 @@ export interface StorageState {
   /** These budgets block a drain only until the data is healthy again. */
   readonly healingBudgets: readonly string[];
   /** A reboot would interrupt these jobs, e.g. backups, so they are worth a short wait. `node` is null if unknown. */
-  readonly busy: readonly (Concern & { readonly node: string | null })[];
+  readonly busy: readonly (StorageIssue & { readonly node: string | null })[];
   /** The operator does not consider these nodes to be back yet, so its status predates their return. */
   readonly absentNodes: readonly string[];
   /**

@@ -4,7 +4,7 @@
  * siderolabs/go-talos-support (`GetTalosNodeCollectors`, `GetKubernetesCollectors`). `talosResource` in talos.go omits
  * the content of sensitive resources.
  */
-export const whatBundlesHold: readonly string[] = [
+export const bundleContentLines: readonly string[] = [
   'logs and state of all services (service-logs/)',
   'kernel messages and controller logs (dmesg.log, controller-runtime.log)',
   'logs of the containers in kube-system (kubernetes-logs/)',
@@ -13,10 +13,10 @@ export const whatBundlesHold: readonly string[] = [
   'Node objects and kube-system pods, if the talosconfig has os:admin (kubernetesResources/)',
 ];
 
-export const beforeItIsGivenAway = 'It has host names, addresses and full logs. Check it before you share it.';
+export const sharingWarningText = 'It has host names, addresses and full logs. Check it before you share it.';
 
-export const onlyForSideroLabs =
+export const encryptedBundleText =
   'Encrypted for Sidero Labs, the makers of Talos; only they can read it. --no-encryption turns this off.';
 
-export const aboutEncryption =
+export const encryptionHelpText =
   'Since 1.14, talosctl encrypts a bundle for Sidero Labs, the makers of Talos, unless you turn that off. An encrypted bundle cannot be read by anyone else, including you.';

@@ -1,16 +1,16 @@
 /** `entries` is null if the content of the bundle is unknown. */
-interface Collected {
+interface BundleContents {
   readonly bytes: number;
   readonly entries: readonly { readonly name: string }[] | null;
 }
 
-function sizeText(bytes: number): string {
+function formatSize(bytes: number): string {
   return bytes < 1024 * 1024 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
 }
 
 /** Returns the size and file count, followed by a second line if the content is unknown. */
-export function describeBundle({ bytes, entries }: Collected): readonly string[] {
-  if (entries === null) return [`${sizeText(bytes)}`, 'content unknown: it is encrypted or not an archive'];
+export function describeBundle({ bytes, entries }: BundleContents): readonly string[] {
+  if (entries === null) return [`${formatSize(bytes)}`, 'content unknown: it is encrypted or not an archive'];
   const files = `${entries.length} file${entries.length === 1 ? '' : 's'}`;
-  return [`${sizeText(bytes)}, ${files}`];
+  return [`${formatSize(bytes)}, ${files}`];
 }

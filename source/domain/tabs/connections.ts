@@ -1,4 +1,4 @@
-export interface Endpoint {
+export interface SocketEndpoint {
   readonly address: string;
   /** A null port means any port. */
   readonly port: number | null;
@@ -8,8 +8,8 @@ export interface Endpoint {
 export interface Connection {
   /** Examples are "tcp", "tcp6", "udp" and "udp6". */
   readonly protocol: string;
-  readonly local: Endpoint;
-  readonly remote: Endpoint;
+  readonly local: SocketEndpoint;
+  readonly remote: SocketEndpoint;
   /** Examples are "LISTEN", "ESTABLISHED" and "TIME_WAIT". It is null for stateless sockets, like most UDP ones. */
   readonly state: string | null;
   /** The queues count the bytes that are received but not read, and sent but not acknowledged. */
@@ -25,10 +25,10 @@ export function isListening({ state, remote }: Connection): boolean {
 }
 
 /** Checks whether the connection was opened but has had no response yet. */
-export const isUnanswered = ({ state }: Connection): boolean => /^SYN_?SENT$/.test(state ?? '');
+export const isConnecting = ({ state }: Connection): boolean => /^SYN_?SENT$/.test(state ?? '');
 
 /** The most frequent state comes first. Listening UDP sockets have no state, and count as LISTEN. */
-export function countStates(connections: readonly Connection[]): readonly (readonly [string, number])[] {
+export function countSocketStates(connections: readonly Connection[]): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
   for (const one of connections) {
     const state = one.state ?? (isListening(one) ? 'LISTEN' : 'UNCONNECTED');
@@ -39,22 +39,22 @@ export function countStates(connections: readonly Connection[]): readonly (reado
 
 /** Puts listening sockets first, sorted by port, followed by the rest, sorted by remote address. */
 export function sortConnections(connections: readonly Connection[]): readonly Connection[] {
-  const port = ({ port: one }: Endpoint): number => one ?? 0;
+  const port = ({ port: one }: SocketEndpoint): number => one ?? 0;
   const listeners = connections.filter(isListening);
   const others = connections.filter((one) => !isListening(one));
   return [
-    ...listeners.toSorted((a, b) => port(a.local) - port(b.local) || compare(a.protocol, b.protocol)),
-    ...others.toSorted((a, b) => compare(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
+    ...listeners.toSorted((a, b) => port(a.local) - port(b.local) || compareStrings(a.protocol, b.protocol)),
+    ...others.toSorted((a, b) => compareStrings(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
   ];
 }
 
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /**
  * These are the default ports of Talos and Kubernetes. See "Ingress Firewall" and "Network connectivity" in the Talos
  * documentation, and "Ports and Protocols" in the Kubernetes documentation.
  */
-const tcpPorts: ReadonlyMap<number, string> = new Map([
+const tcpPurposeByPort: ReadonlyMap<number, string> = new Map([
   [53, 'DNS'],
   [179, 'BGP'],
   [2379, 'etcd, clients'],
@@ -73,7 +73,7 @@ const tcpPorts: ReadonlyMap<number, string> = new Map([
   [50_001, 'trustd'],
 ]);
 
-const udpPorts: ReadonlyMap<number, string> = new Map([
+const udpPurposeByPort: ReadonlyMap<number, string> = new Map([
   [53, 'DNS'],
   [68, 'DHCP'],
   [123, 'time (NTP)'],
@@ -84,20 +84,20 @@ const udpPorts: ReadonlyMap<number, string> = new Map([
   [51_820, 'WireGuard (KubeSpan)'],
 ]);
 
-function portPurpose(protocol: string, port: number | null): string | null {
+function getPortPurpose(protocol: string, port: number | null): string | null {
   if (port === null) return null;
-  return (protocol.startsWith('udp') ? udpPorts : tcpPorts).get(port) ?? null;
+  return (protocol.startsWith('udp') ? udpPurposeByPort : tcpPurposeByPort).get(port) ?? null;
 }
 
 /** A port has the same purpose under "tcp" and "tcp6", so both get the same key. */
-const portKey = (protocol: string, port: number | null): string => `${protocol.replace(/6$/, '')} ${port}`;
+const toPortKey = (protocol: string, port: number | null): string => `${protocol.replace(/6$/, '')} ${port}`;
 
-export function listenedPorts(connections: readonly Connection[]): ReadonlySet<string> {
-  return new Set(connections.filter(isListening).map(({ protocol, local }) => portKey(protocol, local.port)));
+export function getListeningPorts(connections: readonly Connection[]): ReadonlySet<string> {
+  return new Set(connections.filter(isListening).map(({ protocol, local }) => toPortKey(protocol, local.port)));
 }
 
 /** The server's port shows the purpose of a connection, whereas the client's port is random. */
-export interface ServedPort {
+export interface ServerPort {
   /** This is `in` if this machine listens on the port, and `out` if the other machine does. */
   readonly way: 'in' | 'out';
   /** The address family is left out, so "tcp6" becomes "tcp". */
@@ -108,10 +108,13 @@ export interface ServedPort {
 }
 
 /** The listening ports are needed because random client ports overlap with those of Talos (50000 and up). */
-export function servedPort({ protocol, local, remote }: Connection, listened: ReadonlySet<string>): ServedPort {
-  const direction = listened.has(portKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
+export function findServerPort(
+  { protocol, local, remote }: Connection,
+  listeningPorts: ReadonlySet<string>,
+): ServerPort {
+  const direction = listeningPorts.has(toPortKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
   const { port } = direction === 'in' ? local : remote;
-  return { way: direction, protocol: protocol.replace(/6$/, ''), port, purpose: portPurpose(protocol, port) };
+  return { way: direction, protocol: protocol.replace(/6$/, ''), port, purpose: getPortPurpose(protocol, port) };
 }
 
 export interface ConnectionGroup {
@@ -124,11 +127,11 @@ export interface ConnectionGroup {
   readonly unanswered: number;
 }
 
-export interface PortGroup extends ConnectionGroup, ServedPort {}
+export interface PortGroup extends ConnectionGroup, ServerPort {}
 
 export interface PeerGroup extends ConnectionGroup {
   readonly address: string;
-  readonly ports: readonly ServedPort[];
+  readonly ports: readonly ServerPort[];
 }
 
 function buildConnectionGroup(key: string, all: readonly Connection[]): ConnectionGroup {
@@ -137,17 +140,17 @@ function buildConnectionGroup(key: string, all: readonly Connection[]): Connecti
     key,
     connections,
     listeners: all.filter(isListening),
-    unanswered: connections.filter(isUnanswered).length,
+    unanswered: connections.filter(isConnecting).length,
   };
 }
 
-const toServerPortKey = ({ way: direction, protocol, port }: ServedPort): string =>
+const toServerPortKey = ({ way: direction, protocol, port }: ServerPort): string =>
   `${direction} ${protocol} ${port ?? '*'}`;
 
 /** Ports that the machine listens on come before those it connects to, each in ascending order. */
 export function groupByPort(connections: readonly Connection[]): readonly PortGroup[] {
-  const listened = listenedPorts(connections);
-  const ports = new Map(connections.map((one) => [one, servedPort(one, listened)]));
+  const listeningPorts = getListeningPorts(connections);
+  const ports = new Map(connections.map((one) => [one, findServerPort(one, listeningPorts)]));
   const groups = Map.groupBy(ports, ([, served]) => toServerPortKey(served));
   return [...groups]
     .flatMap(([key, same]) => {
@@ -163,12 +166,12 @@ export function groupByPort(connections: readonly Connection[]): readonly PortGr
 
 /** The remote machine with the most connections comes first. */
 export function groupByPeer(connections: readonly Connection[]): readonly PeerGroup[] {
-  const listened = listenedPorts(connections);
+  const listeningPorts = getListeningPorts(connections);
   const others = connections.filter((one) => !isListening(one));
   return [...Map.groupBy(others, ({ remote }) => remote.address)]
     .map(([address, same]) => {
       const ports = new Map(
-        same.map((one) => servedPort(one, listened)).map((served) => [toServerPortKey(served), served]),
+        same.map((one) => findServerPort(one, listeningPorts)).map((served) => [toServerPortKey(served), served]),
       );
       return { ...buildConnectionGroup(address, same), address, ports: [...ports.values()] };
     })

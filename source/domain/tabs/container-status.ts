@@ -31,7 +31,7 @@ export function summarizeContainerStates(
   const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
   const [from, to] = [parseTimestamp(exit?.startedAt), parseTimestamp(exit?.finishedAt)];
   const ran = from !== null && to !== null && { ranMs: to - from };
-  const unstarted = exit?.reason === 'StartError' && exit.message && { startError: exit.message };
+  const startFailure = exit?.reason === 'StartError' && exit.message && { startError: exit.message };
   const waiting = statuses
     .map(({ state }) => state?.waiting)
     .find((one) => one?.reason && one.reason !== 'CrashLoopBackOff');
@@ -39,7 +39,7 @@ export function summarizeContainerStates(
     ...(waiting && { waiting: [waiting.reason, waiting.message].filter(Boolean).join(': ') }),
     ...(running && since !== null && { running: { container: running.containerID ?? '', since } }),
     ...(exit && {
-      lastExit: { container: exit.containerID ?? '', code: exit.exitCode, ...ran, ...unstarted },
+      lastExit: { container: exit.containerID ?? '', code: exit.exitCode, ...ran, ...startFailure },
     }),
   };
 }

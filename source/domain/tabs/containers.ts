@@ -1,4 +1,4 @@
-import { processCpuPercent, type Two } from './processes.ts';
+import { computeCpuPercent, type ReadingPair } from './processes.ts';
 
 /** Describes one row of `talosctl containers`, for Talos itself or, with `-k`, for Kubernetes. */
 export interface Container {
@@ -20,7 +20,7 @@ export interface Container {
 }
 
 /** Describes one row of `talosctl stats`. */
-export interface ContainerUse {
+export interface ContainerUsage {
   readonly id: string;
   readonly memoryBytes: number;
   /** This is the total CPU time since the container started. */
@@ -58,17 +58,17 @@ export interface StaticPod {
 }
 
 /** Maps each container ID to its CPU usage between two readings, in percent of one CPU. */
-export function containerShares({
+export function getContainerCpuPercents({
   now,
   at,
   before,
   beforeAt,
-}: Two<readonly ContainerUse[]>): ReadonlyMap<string, number> {
+}: ReadingPair<readonly ContainerUsage[]>): ReadonlyMap<string, number> {
   const known = new Map(before.map(({ id, cpuSeconds }) => [id, cpuSeconds]));
   return new Map(
     now.flatMap(({ id, cpuSeconds }) => {
       const old = known.get(id);
-      const share = old === undefined ? null : processCpuPercent(cpuSeconds, old, at - beforeAt);
+      const share = old === undefined ? null : computeCpuPercent(cpuSeconds, old, at - beforeAt);
       return share === null ? [] : [[id, share] as const];
     }),
   );
@@ -88,21 +88,21 @@ export function formatContainerStatus(status: string): string {
   return statusLabels[status] ?? status.toLowerCase().replaceAll('_', ' ');
 }
 
-export const isRunning = ({ status }: Container): boolean =>
+export const isContainerRunning = ({ status }: Container): boolean =>
   ['running', 'ready'].includes(formatContainerStatus(status));
 
 /**
  * Returns the IDs of pods in which only the sandbox runs, because their image cannot be pulled or they keep exiting.
  * The sandbox of such a pod is still reported as "ready".
  */
-export function emptyPods(containers: readonly Container[]): ReadonlySet<string> {
-  const running = containers.filter((one) => one.isInPod && isRunning(one)).map(({ id }) => id.split(':')[0]);
+export function findSandboxOnlyPods(containers: readonly Container[]): ReadonlySet<string> {
+  const running = containers.filter((one) => one.isInPod && isContainerRunning(one)).map(({ id }) => id.split(':')[0]);
   const inUse = new Set(running);
   return new Set(containers.flatMap(({ id, isInPod }) => (isInPod || inUse.has(id) ? [] : [id])));
 }
 
 /** `talosctl image list` prints one row for each name of an image. */
-export interface ImageName {
+export interface ImageListRow {
   /** Examples are "registry.k8s.io/pause:3.10", "registry.k8s.io/pause@sha256:…" and "sha256:…". */
   readonly name: string;
   readonly digest: string;
@@ -115,22 +115,25 @@ export interface ImageName {
 }
 
 /** An image has several names, because containerd lists its tag, digest and configuration separately. */
-export interface Image extends Omit<ImageName, 'name'> {
+export interface ContainerImage extends Omit<ImageListRow, 'name'> {
   /** The name with a tag comes first. */
   readonly names: readonly string[];
   /** Names the containers that use the image. Any that refer to it by another name may be missing. */
   readonly usedBy: readonly string[];
 }
 
-export type ImageSort = 'size' | 'name';
+export type ImageSortKey = 'size' | 'name';
 
 const rankImageName = (name: string): number => (name.startsWith('sha256:') ? 2 : name.includes('@') ? 1 : 0);
 
-export const getImageName = ({ names }: Image): string => names[0] ?? '';
+export const getImageName = ({ names }: ContainerImage): string => names[0] ?? '';
 
 /** Merges the rows of each image, and adds the containers that use it. */
-export function groupImages(listed: readonly ImageName[], containers: readonly Container[]): readonly Image[] {
-  const same = Map.groupBy(listed, ({ digest, name }) => digest || name);
+export function groupImages(
+  rows: readonly ImageListRow[],
+  containers: readonly Container[],
+): readonly ContainerImage[] {
+  const same = Map.groupBy(rows, ({ digest, name }) => digest || name);
   return [...same.values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
@@ -141,10 +144,11 @@ export function groupImages(listed: readonly ImageName[], containers: readonly C
   });
 }
 
-const byName = (a: Image, b: Image): number => (getImageName(a) < getImageName(b) ? -1 : 1);
+const compareImageNames = (a: ContainerImage, b: ContainerImage): number =>
+  getImageName(a) < getImageName(b) ? -1 : 1;
 
 /** Sorts by name, or by size with the largest first. */
-export function sortImages(images: readonly Image[], sort: ImageSort): readonly Image[] {
-  if (sort === 'name') return images.toSorted(byName);
-  return images.toSorted((a, b) => (b.bytes ?? -1) - (a.bytes ?? -1) || byName(a, b));
+export function sortImages(images: readonly ContainerImage[], sort: ImageSortKey): readonly ContainerImage[] {
+  if (sort === 'name') return images.toSorted(compareImageNames);
+  return images.toSorted((a, b) => (b.bytes ?? -1) - (a.bytes ?? -1) || compareImageNames(a, b));
 }

@@ -16,7 +16,7 @@ export const getDiagnosticDocsUrl = ({ id }: Diagnostic): string | null =>
   /^[\w.-]+$/.test(id) ? `https://talos.dev/diagnostic/${id}` : null;
 
 /** Above this share of used memory, the kernel will kill processes sooner or later. */
-const fullMemoryShare = 0.95;
+const fullMemoryThreshold = 0.95;
 
 export const isMemoryFull = (usedBytes: number, totalBytes: number): boolean =>
-  totalBytes > 0 && usedBytes / totalBytes >= fullMemoryShare;
+  totalBytes > 0 && usedBytes / totalBytes >= fullMemoryThreshold;

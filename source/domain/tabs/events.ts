@@ -13,7 +13,7 @@ export interface MachineEvent {
 
 export const maxMachineEvents = 1000;
 
-const kinds: Readonly<Record<string, string>> = {
+const eventKindLabels: Readonly<Record<string, string>> = {
   SequenceEvent: 'sequence',
   PhaseEvent: 'phase',
   TaskEvent: 'task',
@@ -25,11 +25,11 @@ const kinds: Readonly<Record<string, string>> = {
   ConfigValidationErrorEvent: 'config error',
 };
 
-export const eventKind = ({ kind }: MachineEvent): string => kinds[kind] ?? kind;
+export const formatEventKind = ({ kind }: MachineEvent): string => eventKindLabels[kind] ?? kind;
 
-export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
+export function getEventSeverity(event: MachineEvent): 'bad' | 'warning' | 'plain' {
   const { kind, message } = event;
-  if (eventKind(event) === 'config error' || /^(FAILED\b|error:)/.test(message)) return 'bad';
+  if (formatEventKind(event) === 'config error' || /^(FAILED\b|error:)/.test(message)) return 'bad';
   const isUnready = kind === 'MachineStatusEvent' && message.startsWith('ready: false');
   const hasCrashed = kind === 'ServiceStateEvent' && hasServiceFailed({ state: 'Waiting', message });
   // An unhealthy service keeps running: "RUNNING: Health check failed: …".
@@ -37,7 +37,7 @@ export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
 }
 
 /** Removes duplicates, and drops the oldest events beyond the limit. */
-export function withEvents(events: readonly MachineEvent[], more: readonly MachineEvent[]): readonly MachineEvent[] {
+export function mergeEvents(events: readonly MachineEvent[], more: readonly MachineEvent[]): readonly MachineEvent[] {
   if (more.length === 0) return events;
   const known = new Map([...events, ...more].map((event) => [event.id, event]));
   return [...known.values()].slice(-maxMachineEvents);

@@ -27,7 +27,7 @@ export interface FileEntry {
 }
 
 /** Holds the output of `talosctl list -l PATH`. */
-export interface Folder {
+export interface FolderListing {
   /** If the path is not a directory, this is false and the only entry is the file itself. */
   readonly isFolder: boolean;
   readonly entries: readonly FileEntry[];
@@ -36,10 +36,10 @@ export interface Folder {
 }
 
 /** This many directory levels are requested at once, since Talos scans every file below the path anyway. */
-export const usageLevels = 4;
+export const diskUsageDepth = 4;
 
 /** Holds the output of `talosctl usage PATH`, which gives total directory sizes several levels deep. */
-export interface Usage {
+export interface DiskUsageTree {
   /** The names are relative to PATH, e.g. "lib/containerd". PATH itself is ".". */
   readonly folders: readonly { readonly name: string; readonly bytes: number }[];
   /** This is true if talosctl also reported a read error. */
@@ -47,7 +47,7 @@ export interface Usage {
 }
 
 /** Returns a normalised absolute path. Relative input is resolved against `folder`. */
-export function pathFrom(folder: string, typed: string): string {
+export function resolveTypedPath(folder: string, typed: string): string {
   const parts: string[] = [];
   for (const part of `${typed.startsWith('/') ? '' : `${folder}/`}${typed}`.split('/')) {
     if (part === '..') parts.pop();
@@ -56,7 +56,8 @@ export function pathFrom(folder: string, typed: string): string {
   return `/${parts.join('/')}`;
 }
 
-export const pathIn = (folder: string, name: string): string => (folder === '/' ? `/${name}` : `${folder}/${name}`);
+export const joinFolderPath = (folder: string, name: string): string =>
+  folder === '/' ? `/${name}` : `${folder}/${name}`;
 
 /** Returns the parent directory and the base name, or null for `/`. */
 export function splitParentPath(path: string): { readonly folder: string; readonly name: string } | null {
@@ -79,14 +80,14 @@ export function findMountForPath(path: string, mounts: readonly Mount[]): Mount 
 /** Returns "." for the folder itself, and null for a path outside it. */
 function getRelativePath(folder: string, path: string): string | null {
   if (path === folder) return '.';
-  const before = folder === '/' ? '/' : `${folder}/`;
-  return path.startsWith(before) ? path.slice(before.length) : null;
+  const prefix = folder === '/' ? '/' : `${folder}/`;
+  return path.startsWith(prefix) ? path.slice(prefix.length) : null;
 }
 
 /** Checks whether the usage read for `folder` also covers the directories in `path`. */
-export function isMeasured(folder: string, path: string): boolean {
+export function isCoveredByUsage(folder: string, path: string): boolean {
   const relative = getRelativePath(folder, path);
-  return relative !== null && (relative === '.' || relative.split('/').length < usageLevels);
+  return relative !== null && (relative === '.' || relative.split('/').length < diskUsageDepth);
 }
 
 /** Holds the total size of a directory and of each of its subdirectories, in bytes. */
@@ -97,11 +98,11 @@ export interface FolderUsage {
 }
 
 /** @param usageRoot - the directory whose usage was read */
-export function extractFolderUsage(usage: Usage, measured: string, path: string): FolderUsage {
-  const relative = getRelativePath(measured, path);
-  const before = relative === '.' ? '' : `${relative}/`;
+export function extractFolderUsage(usage: DiskUsageTree, usageRoot: string, path: string): FolderUsage {
+  const relative = getRelativePath(usageRoot, path);
+  const prefix = relative === '.' ? '' : `${relative}/`;
   const inside = usage.folders.flatMap(({ name, bytes }) => {
-    const own = name.startsWith(before) ? name.slice(before.length) : '';
+    const own = name.startsWith(prefix) ? name.slice(prefix.length) : '';
     return own === '' || own === '.' || own.includes('/') ? [] : [[own, bytes] as const];
   });
   return {
@@ -110,7 +111,7 @@ export function extractFolderUsage(usage: Usage, measured: string, path: string)
   };
 }
 
-export type FileSort = 'name' | 'size' | 'time';
+export type FileSortKey = 'name' | 'size' | 'time';
 
 export interface SizedEntry {
   readonly entry: FileEntry;
@@ -118,13 +119,13 @@ export interface SizedEntry {
   readonly bytes: number | null;
 }
 
-const byteOrder = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Sorts by name, size (largest first) or modification time (latest first). Unknown values come last. */
-export function sortEntries(entries: readonly SizedEntry[], sort: FileSort): readonly SizedEntry[] {
+export function sortFileEntries(entries: readonly SizedEntry[], sort: FileSortKey): readonly SizedEntry[] {
   const value = ({ entry, bytes }: SizedEntry): number =>
     (sort === 'size' ? bytes : sort === 'time' ? entry.modifiedAt : null) ?? -1;
-  return entries.toSorted((a, b) => value(b) - value(a) || byteOrder(a.entry.name, b.entry.name));
+  return entries.toSorted((a, b) => value(b) - value(a) || compareStrings(a.entry.name, b.entry.name));
 }
 
 /**
@@ -132,14 +133,14 @@ export function sortEntries(entries: readonly SizedEntry[], sort: FileSort): rea
  * certificates (`/system/secrets`, `/var/lib/kubelet/pki`; see pkg/machinery/constants/constants.go), the etcd
  * database, and secrets mounted into pods.
  */
-const places =
+const secretFolderPattern =
   /\/(system\/(state|secrets)|etc\/kubernetes|var\/lib\/etcd|var\/lib\/kubelet\/pki)(\/|$)|\/(kubernetes\.io~(secret|projected)|pki|secrets?|\.ssh|\.kube|\.talos)\//;
 
 /** Matches keys, kubeconfigs, talosconfigs, tokens, passwords and the environment of a process. */
-const names =
+const secretFileNamePattern =
   /\.(key|pem|p12|pfx|jks|kdbx|age|asc|gpg)$|kubeconfig|talosconfig|secret|token|passw|credential|^id_(rsa|dsa|ecdsa|ed25519)$|^\.?(env|netrc|pgpass|dockerconfigjson)$|^environ$|^shadow-?$|^kcore$|^config\.ya?ml$/i;
 
 /** The check uses only the path, and errs on the side of caution. */
 export function mayHoldSecrets(path: string): boolean {
-  return places.test(path) || names.test(path.slice(path.lastIndexOf('/') + 1));
+  return secretFolderPattern.test(path) || secretFileNamePattern.test(path.slice(path.lastIndexOf('/') + 1));
 }

@@ -5,11 +5,12 @@
  * In the notation, `a` may be shown, `a!` is secret, and `a~` holds arbitrary fields that are checked by name and
  * value. `a(b c)` has subfields, `a!(b c)` is secret except for them, and `*` matches any name. Lists are not marked.
  */
-const link = 'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
-const encryption =
+const linkFields =
+  'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
+const encryptionFields =
   'encryption(provider keys(slot static(passphrase!) nodeID kms(endpoint) tpm(checkSecurebootStatusOnEnroll options(pcrs)) lockToState) cipher keySize blockSize options allowDiscards)';
 
-const configurationFields = `
+const configFieldSpec = `
 v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) certSANs
   controlPlane(controllerManager(disabled) scheduler(disabled)) kubelet(image clusterDNS extraArgs~
   extraMounts(destination type source options uidMappings(containerID hostID size) gidMappings(containerID
@@ -60,8 +61,8 @@ BlackholeRouteConfig: metric
 BondConfig: hardwareAddr links bondMode miimon updelay downdelay useCarrier xmitHashPolicy arpInterval
   arpIpTargets nsIp6Targets arpValidate arpAllTargets lacpRate failOverMac adSelect adActorSysPrio
   adUserPortKey adLACPActive primaryReselect resendIGMP minLinks lpInterval packetsPerSlave numPeerNotif
-  tlbLogicalLb allSlavesActive peerNotifDelay missedMax ${link}
-BridgeConfig: hardwareAddr links stp(enabled) vlan(filtering) ${link}
+  tlbLogicalLb allSlavesActive peerNotifDelay missedMax ${linkFields}
+BridgeConfig: hardwareAddr links stp(enabled) vlan(filtering) ${linkFields}
 CRIBaseRuntimeSpecConfig: overrides~
 CRICustomizationConfig: content!
 ContainerConfig: image entrypoint! args! workingDir runAs(uid gid) environment! mounts(userVolume(name
@@ -72,7 +73,7 @@ DHCPv4Config: routeMetric ignoreHostname clientIdentifier duidRaw ignoreRoutes
 DHCPv6Config: routeMetric ignoreHostname clientIdentifier duidRaw
 DiscoveryIdentityConfig: clusterID! clusterSecret!
 DiscoveryServiceConfig: endpoint
-DummyLinkConfig: hardwareAddr ${link}
+DummyLinkConfig: hardwareAddr ${linkFields}
 EnvironmentConfig: variables!
 EtcFileConfig: mode contents!
 EthernetConfig: features(*) rings(rx tx rx-mini rx-jumbo rx-buf-len cqe-size tx-push rx-push tx-push-buf-len
@@ -124,13 +125,13 @@ LVMLogicalVolumeConfig: type mirrors stripes provisioning(volumeGroup minSize ma
 LVMVolumeGroupConfig: provisioning(volumeSelector(match))
 Layer2VIPConfig: link
 LinkAliasConfig: selector(match)
-LinkConfig: ${link}
+LinkConfig: ${linkFields}
 NetworkDefaultActionConfig: ingress
 NetworkRuleConfig: portSelector(ports protocol) ingress(subnet except)
 OOMConfig: triggerExpression cgroupRankingExpression strictCgroupClassOrdering sampleInterval
 PCIDriverRebindConfig: targetDriver
 RAIDArrayConfig: level metadata provisioning(volumeSelector(match))
-RawVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryption}
+RawVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields}
 RegistryAuthConfig: username password! auth! identityToken!
 RegistryMirrorConfig: endpoints(url overridePath) skipFallback
 RegistryTLSConfig: clientIdentity(crt~ key! cert~) ca~ insecureSkipVerify
@@ -140,7 +141,7 @@ RoutingRuleConfig: src dst table action iifName oifName fwMark fwMask
 SecurityProfileConfig: workloadIsolation
 SideroLinkConfig: apiUrl uniqueToken!
 StaticHostConfig: hostnames
-SwapVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryption}
+SwapVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields}
 SysctlConfig: params(*)
 SysfsConfig: params(*)
 TCPProbeConfig: interval failureThreshold endpoint timeout
@@ -149,62 +150,62 @@ TrustedRootsConfig: certificates~
 UdevRulesConfig: rules
 UnattendedInstallConfig: reboot installer(image) provisioning(diskSelector(match) wipe)
 UserVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) filesystem(type projectQuotaSupport
-  xfs(minAllocationGroupSize)) ${encryption} volumeType mount(disableAccessTime secure) trim(enabled
+  xfs(minAllocationGroupSize)) ${encryptionFields} volumeType mount(disableAccessTime secure) trim(enabled
   interval) scrub(enabled interval)
-VLANConfig: vlanID vlanMode parent ${link}
-VRFConfig: hardwareAddr links table ${link}
-VethConfig: peer(name ${link}) ${link}
-VolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryption} mount(secure
+VLANConfig: vlanID vlanMode parent ${linkFields}
+VRFConfig: hardwareAddr links table ${linkFields}
+VethConfig: peer(name ${linkFields}) ${linkFields}
+VolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields} mount(secure
   disableAccessTime) filesystem(xfs(minAllocationGroupSize)) trim(enabled interval) scrub(enabled interval)
 WatchdogTimerConfig: device timeout
 WireguardConfig: privateKey! listenPort firewallMark peers(publicKey presharedKey! endpoint
-  persistentKeepaliveInterval allowedIPs) ${link}
+  persistentKeepaliveInterval allowedIPs) ${linkFields}
 ZswapConfig: maxPoolPercent shrinkerEnabled
 `;
 
-export interface KnownField {
+export interface KnownConfigField {
   /** A field with the rule `any` may hold arbitrary subfields, which are checked one by one. */
   readonly rule: 'shown' | 'secret' | 'any';
   /** This is null for a leaf. For a secret field, it lists only the subfields that may be shown. */
-  readonly fields: ReadonlyMap<string, KnownField> | null;
+  readonly fields: ReadonlyMap<string, KnownConfigField> | null;
 }
 
-const rules: Readonly<Record<string, KnownField['rule']>> = { '!': 'secret', '~': 'any' };
+const ruleBySuffix: Readonly<Record<string, KnownConfigField['rule']>> = { '!': 'secret', '~': 'any' };
 
 /** Parses `a b! c(d e)` up to the closing bracket. `words` is reversed, and is consumed from its end. */
-function readFields(words: string[]): ReadonlyMap<string, KnownField> {
-  const fields = new Map<string, KnownField>();
+function parseFields(words: string[]): ReadonlyMap<string, KnownConfigField> {
+  const fields = new Map<string, KnownConfigField>();
   for (let word = words.pop(); word !== undefined && word !== ')'; word = words.pop()) {
-    const rule = rules[word.slice(-1)] ?? 'shown';
+    const rule = ruleBySuffix[word.slice(-1)] ?? 'shown';
     const isOpen = words.at(-1) === '(';
     if (isOpen) words.pop();
     fields.set(rule === 'shown' ? word : word.slice(0, -1), {
       rule,
-      fields: isOpen ? readFields(words) : null,
+      fields: isOpen ? parseFields(words) : null,
     });
   }
   return fields;
 }
 
-const common = 'apiVersion kind name';
+const commonFields = 'apiVersion kind name';
 
-function readKind(line: string): readonly [kind: string, field: KnownField] {
+function parseKindEntry(line: string): readonly [kind: string, field: KnownConfigField] {
   const [kind = '', fields = ''] = line.split(':');
-  const words = `${common} ${fields}`.match(/[()]|[^\s()]+/g) ?? [];
-  return [kind, { rule: 'shown', fields: readFields(words.toReversed()) }];
+  const words = `${commonFields} ${fields}`.match(/[()]|[^\s()]+/g) ?? [];
+  return [kind, { rule: 'shown', fields: parseFields(words.toReversed()) }];
 }
 
 /** An indented line continues the previous one. */
-const kinds = new Map(
-  configurationFields
+const fieldsByKind = new Map(
+  configFieldSpec
     .trim()
     .split(/\n(?! )/)
-    .map(readKind),
+    .map(parseKindEntry),
 );
 
-const unknownKind = readKind('unknown:')[1];
+const unknownKindFields = parseKindEntry('unknown:')[1];
 
 /** @param kind - null for the main v1alpha1 document, which has no kind */
-export function fieldsOfKind(kind: unknown): KnownField {
-  return kinds.get(kind === null ? 'v1alpha1' : String(kind)) ?? unknownKind;
+export function getFieldsForKind(kind: unknown): KnownConfigField {
+  return fieldsByKind.get(kind === null ? 'v1alpha1' : String(kind)) ?? unknownKindFields;
 }

@@ -2,7 +2,7 @@ import type { LinkAddress } from '../address.ts';
 import { compareNames } from '../order.ts';
 
 /** Describes a link from `talosctl get links`. */
-export interface Link {
+export interface NetworkLink {
   readonly name: string;
   /** A configuration may also refer to the link by these aliases. This is missing if there are none. */
   readonly otherNames?: readonly string[];
@@ -29,7 +29,7 @@ export interface Link {
 }
 
 /** Holds what a directly connected switch announces through LLDP. Talos reports this from 1.15 on. */
-export interface Neighbor {
+export interface LldpNeighbor {
   /** This names the machine's own link to the switch. */
   readonly link: string;
   /** This is the switch's name, or its address if it has no name. */
@@ -39,7 +39,7 @@ export interface Neighbor {
 }
 
 /** Describes a route from `talosctl get routes`. */
-export interface Route {
+export interface NetworkRoute {
   /** The ID is unique among the routes of the machine. */
   readonly id: string;
   /** This is null for the default route. */
@@ -61,7 +61,7 @@ export interface Route {
 }
 
 /** Holds the output of `talosctl get resolvers`. */
-export interface Resolvers {
+export interface DnsResolvers {
   readonly servers: readonly string[];
   /** Talos reports these since about 1.10. The list is empty on older versions. */
   readonly searchDomains: readonly string[];
@@ -71,61 +71,61 @@ export interface Resolvers {
 export type TimeServers = readonly string[];
 
 /** Kubernetes and the kernel create links of these kinds. Bonds, VLANs and bridges belong to the machine. */
-const madeKinds = /^(veth|vxlan|geneve|dummy|ifb|ipip|ip6tnl|sit|gre|gretap|erspan|teql|netkit|tun)$/;
+const virtualLinkKindPattern = /^(veth|vxlan|geneve|dummy|ifb|ipip|ip6tnl|sit|gre|gretap|erspan|teql|netkit|tun)$/;
 /** Virtual links are also recognised by name, because some do not report a kind. */
-const madeNames =
+const virtualLinkNamePattern =
   /^(lo|cni\d|veth|flannel|cilium|lxc|cali|vxlan|kube-|nodelocaldns|tunl\d|sit\d|ip6tnl\d|gre\d|gretap\d|erspan\d|teql\d|dummy\d|docker\d|antrea|weave|ovn|genev)/;
 
 /** The loopback, pod links and overlay network links count as virtual. */
-export function isVirtualLink({ name, type, kind }: Pick<Link, 'name' | 'type' | 'kind'>): boolean {
+export function isVirtualLink({ name, type, kind }: Pick<NetworkLink, 'name' | 'type' | 'kind'>): boolean {
   // In a container, the machine's own links are ends of veth pairs.
   if (kind === 'veth' && /^eth\d+$/.test(name)) return false;
-  return type === 'loopback' || madeKinds.test(kind) || madeNames.test(name);
+  return type === 'loopback' || virtualLinkKindPattern.test(kind) || virtualLinkNamePattern.test(name);
 }
 
 /**
  * Returns null if the state is unknown. The kernel reports "unknown" for the loopback and most virtual links, so
  * ethtool's value is used for those.
  */
-export function isLinkUp({ operationalState, hasCarrier }: Link): boolean | null {
+export function isLinkUp({ operationalState, hasCarrier }: NetworkLink): boolean | null {
   if (operationalState === 'up') return true;
   return operationalState === 'unknown' || operationalState === '' ? hasCarrier : false;
 }
 
 /** Puts the machine's own links before virtual ones, then up before down, and then sorts by name. */
-export function sortLinks(links: readonly Link[]): readonly Link[] {
-  const rank = (link: Link): number => (isVirtualLink(link) ? 2 : 0) + (isLinkUp(link) === false ? 1 : 0);
+export function sortLinks(links: readonly NetworkLink[]): readonly NetworkLink[] {
+  const rank = (link: NetworkLink): number => (isVirtualLink(link) ? 2 : 0) + (isLinkUp(link) === false ? 1 : 0);
   return links.toSorted((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
 }
 
 /** `depth` is the nesting level of the link below a bridge or bond. */
-export interface PlacedLink {
-  readonly link: Link;
+export interface LinkTreeRow {
+  readonly link: NetworkLink;
   readonly depth: number;
 }
 
 /** Orders links like `sortLinks`, but puts each directly below its bridge or bond, if that is in the list. */
-export function placeLinks(links: readonly Link[]): readonly PlacedLink[] {
+export function buildLinkTree(links: readonly NetworkLink[]): readonly LinkTreeRow[] {
   const sorted = sortLinks(links);
   const indexes = new Set(sorted.map(({ index }) => index));
-  const below = Map.groupBy(sorted, ({ index, masterIndex }) =>
+  const linksByMaster = Map.groupBy(sorted, ({ index, masterIndex }) =>
     masterIndex !== null && masterIndex !== index && indexes.has(masterIndex) ? masterIndex : null,
   );
-  const placed = new Set<Link>();
-  const place = (master: number | null, depth: number): readonly PlacedLink[] =>
-    (below.get(master) ?? []).flatMap((link) => {
+  const placed = new Set<NetworkLink>();
+  const listChildren = (master: number | null, depth: number): readonly LinkTreeRow[] =>
+    (linksByMaster.get(master) ?? []).flatMap((link) => {
       if (placed.has(link)) return [];
       placed.add(link);
-      return [{ link, depth }, ...(link.index === null ? [] : place(link.index, depth + 1))];
+      return [{ link, depth }, ...(link.index === null ? [] : listChildren(link.index, depth + 1))];
     });
-  const tree = place(null, 0);
+  const tree = listChildren(null, 0);
   // Two links that name each other as master are shown at the top level.
   return [...tree, ...sorted.filter((link) => !placed.has(link)).map((link) => ({ link, depth: 0 }))];
 }
 
 /** Puts the `main` table first and `local` last. Default routes come before others, lowest metric first. */
-export function sortRoutes(routes: readonly Route[]): readonly Route[] {
-  const rank = ({ table, destination }: Route): number =>
+export function sortRoutes(routes: readonly NetworkRoute[]): readonly NetworkRoute[] {
+  const rank = ({ table, destination }: NetworkRoute): number =>
     (table === 'main' ? 0 : table === 'local' ? 4 : 2) + (destination === null ? 0 : 1);
   return routes.toSorted(
     (a, b) =>
@@ -149,7 +149,7 @@ export function sortAddresses(addresses: readonly LinkAddress[]): readonly LinkA
 }
 
 /** Counts what a network device has transferred in one direction since it was created. */
-export interface Traffic {
+export interface TrafficCounters {
   readonly bytes: number;
   readonly packets: number;
   readonly errors: number;
@@ -159,12 +159,12 @@ export interface Traffic {
 /** Holds one line of /proc/net/dev. */
 export interface DeviceCounters {
   readonly device: string;
-  readonly received: Traffic;
-  readonly sent: Traffic;
+  readonly received: TrafficCounters;
+  readonly sent: TrafficCounters;
 }
 
 /** `at` is the time of the reading, in ms since the epoch. */
-interface CountersAt {
+interface CountersReading {
   readonly value: readonly DeviceCounters[];
   readonly at: number;
 }
@@ -179,7 +179,7 @@ export interface DeviceRate {
   readonly newDrops: number | null;
 }
 
-const grown = (now: number, before: number): number | null => (now < before ? null : now - before);
+const getCounterIncrease = (now: number, before: number): number | null => (now < before ? null : now - before);
 
 export const countDeviceErrors = ({ received, sent }: DeviceCounters): number => received.errors + sent.errors;
 export const countDeviceDrops = ({ received, sent }: DeviceCounters): number => received.drops + sent.drops;
@@ -187,15 +187,18 @@ export const countDeviceDrops = ({ received, sent }: DeviceCounters): number => 
 function computeDeviceRate(now: DeviceCounters, before: DeviceCounters, seconds: number): DeviceRate {
   const perSecond = (bytes: number | null): number | null => (bytes === null ? null : bytes / seconds);
   return {
-    received: perSecond(grown(now.received.bytes, before.received.bytes)),
-    sent: perSecond(grown(now.sent.bytes, before.sent.bytes)),
-    newErrors: grown(countDeviceErrors(now), countDeviceErrors(before)),
-    newDrops: grown(countDeviceDrops(now), countDeviceDrops(before)),
+    received: perSecond(getCounterIncrease(now.received.bytes, before.received.bytes)),
+    sent: perSecond(getCounterIncrease(now.sent.bytes, before.sent.bytes)),
+    newErrors: getCounterIncrease(countDeviceErrors(now), countDeviceErrors(before)),
+    newDrops: getCounterIncrease(countDeviceDrops(now), countDeviceDrops(before)),
   };
 }
 
 /** The result is empty if there is no earlier reading or no time has passed. New devices have no rate yet. */
-export function deviceRates(now: CountersAt, before: CountersAt | null): ReadonlyMap<string, DeviceRate> {
+export function computeDeviceRates(
+  now: CountersReading,
+  before: CountersReading | null,
+): ReadonlyMap<string, DeviceRate> {
   const seconds = before === null ? 0 : (now.at - before.at) / 1000;
   if (before === null || seconds <= 0) return new Map();
   const earlier = new Map(before.value.map((one) => [one.device, one]));

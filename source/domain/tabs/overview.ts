@@ -1,5 +1,5 @@
-import { timeSince } from '../age.ts';
-import { farText } from '../duration.ts';
+import { formatTimeSince } from '../age.ts';
+import { formatClockOffset } from '../duration.ts';
 
 /** Holds the firmware's description of the machine, from `get systeminformation`. Missing values are null. */
 export interface SystemInformation {
@@ -56,12 +56,12 @@ const clockToleranceMs = 1000;
 export const isClockOff = ({ aheadMs }: TimeCheck): boolean => Math.abs(aheadMs) > clockToleranceMs;
 
 /** At this offset and above, the network delay is negligible. */
-const farMs = 120_000;
+const largeClockOffsetMs = 120_000;
 
-export function timeCheckText({ server, aheadMs }: TimeCheck): string {
-  const far = Math.abs(aheadMs);
+export function describeTimeCheck({ server, aheadMs }: TimeCheck): string {
+  const offsetMs = Math.abs(aheadMs);
   const side = aheadMs > 0 ? 'ahead of' : 'behind';
-  if (far >= farMs) return `${timeSince(0, far)} ${side} ${server}`;
-  if (far < 1) return `less than 1 ms off ${server}`;
-  return `${farText(far)} ${side} ${server}, including network delay`;
+  if (offsetMs >= largeClockOffsetMs) return `${formatTimeSince(0, offsetMs)} ${side} ${server}`;
+  if (offsetMs < 1) return `less than 1 ms off ${server}`;
+  return `${formatClockOffset(offsetMs)} ${side} ${server}, including network delay`;
 }

@@ -1,5 +1,5 @@
-import { containerParts } from '../logs/source.ts';
-import type { Container, ContainerUse } from './containers.ts';
+import { parseContainerId } from '../logs/source.ts';
+import type { Container, ContainerUsage } from './containers.ts';
 
 /** Holds the details of a container that Kubernetes knows and Talos does not. */
 export interface ContainerReport {
@@ -24,7 +24,7 @@ export interface PodReport {
   readonly containers: readonly ContainerReport[];
 }
 
-export interface PodUse {
+export interface PodUsage {
   readonly id: string;
   readonly memoryBytes: number;
   readonly cpuSeconds: number;
@@ -32,7 +32,7 @@ export interface PodUse {
   readonly cpuPercent: number | null;
 }
 
-export type PodSort = 'name' | 'cpu' | 'memory' | 'restarts';
+export type PodSortKey = 'name' | 'cpu' | 'memory' | 'restarts';
 
 const sumValues = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
@@ -40,14 +40,14 @@ const sumValues = (values: readonly number[]): number => values.reduce((sum, val
  * Maps each pod ID to its usage. Talos reports zero for a pod's own row, so its containers are added up.
  * @param cpuPercents - see `getContainerCpuPercents`
  */
-export function podUses(
-  uses: readonly ContainerUse[],
-  shares: ReadonlyMap<string, number>,
-): ReadonlyMap<string, PodUse> {
-  const containers = uses.filter(({ id }) => containerParts(id).container !== null);
-  const pods = [...Map.groupBy(containers, ({ id }) => containerParts(id).pod)].map(([id, own]) => {
-    const known = own.flatMap((one) => shares.get(one.id) ?? []);
-    const use: PodUse = {
+export function getPodUsages(
+  usages: readonly ContainerUsage[],
+  cpuPercents: ReadonlyMap<string, number>,
+): ReadonlyMap<string, PodUsage> {
+  const containers = usages.filter(({ id }) => parseContainerId(id).container !== null);
+  const pods = [...Map.groupBy(containers, ({ id }) => parseContainerId(id).pod)].map(([id, own]) => {
+    const known = own.flatMap((one) => cpuPercents.get(one.id) ?? []);
+    const use: PodUsage = {
       id,
       memoryBytes: sumValues(own.map(({ memoryBytes }) => memoryBytes)),
       cpuSeconds: sumValues(own.map(({ cpuSeconds }) => cpuSeconds)),
@@ -59,14 +59,14 @@ export function podUses(
 }
 
 /** Puts the busiest pod first, by CPU once that is known, and otherwise by memory. */
-export const byLoad = (a: PodUse | undefined, b: PodUse | undefined): number =>
+export const compareByLoad = (a: PodUsage | undefined, b: PodUsage | undefined): number =>
   (b?.cpuPercent ?? -1) - (a?.cpuPercent ?? -1) || (b?.memoryBytes ?? -1) - (a?.memoryBytes ?? -1);
 
 /** The total has a limit only if every container has one. */
 export function sumContainerReports(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
   const limit = (limits: readonly (number | null)[]): number | null =>
     limits.length === 0 || limits.includes(null) ? null : sumValues(limits.map(Number));
-  const ends = containers.flatMap(({ lastExitReason: lastEnd }) => lastEnd ?? []);
+  const ends = containers.flatMap(({ lastExitReason }) => lastExitReason ?? []);
   return {
     restarts: sumValues(containers.map(({ restarts }) => restarts)),
     waiting: containers.find(({ waiting }) => waiting !== null)?.waiting ?? null,
@@ -81,34 +81,37 @@ export interface NodePod {
   readonly id: string;
   /** These are Talos' rows for the sandbox and then the containers. There are none if the pod never started. */
   readonly rows: readonly Container[];
-  readonly use: PodUse | undefined;
+  readonly use: PodUsage | undefined;
   readonly report: PodReport | undefined;
 }
 
 const countPodRestarts = ({ report }: NodePod): number => sumContainerReports(report?.containers ?? []).restarts;
 
-const orders: Readonly<Record<PodSort, (a: NodePod, b: NodePod) => number>> = {
+const podComparators: Readonly<Record<PodSortKey, (a: NodePod, b: NodePod) => number>> = {
   name: () => 0,
-  cpu: (a, b) => byLoad(a.use, b.use),
+  cpu: (a, b) => compareByLoad(a.use, b.use),
   memory: (a, b) => (b.use?.memoryBytes ?? -1) - (a.use?.memoryBytes ?? -1),
   restarts: (a, b) => countPodRestarts(b) - countPodRestarts(a),
 };
 
 /** Pending pods that only Kubernetes knows about come before the pods that Talos lists. */
-export function nodePods(
+export function buildNodePods(
   containers: readonly Container[],
-  uses: ReadonlyMap<string, PodUse>,
+  usages: ReadonlyMap<string, PodUsage>,
   reports: readonly PodReport[],
-  sort: PodSort,
+  sort: PodSortKey,
 ): readonly NodePod[] {
-  const listed = Map.groupBy(containers, ({ id }) => containerParts(id).pod);
+  const rowsByPod = Map.groupBy(containers, ({ id }) => parseContainerId(id).pod);
   const reported = new Map(reports.map((report) => [report.id, report]));
   const toNodePod = (id: string): NodePod => ({
     id,
-    rows: listed.get(id) ?? [],
-    use: uses.get(id),
+    rows: rowsByPod.get(id) ?? [],
+    use: usages.get(id),
     report: reported.get(id),
   });
-  const pending = reports.filter(({ id, phase }) => phase === 'Pending' && !listed.has(id));
-  return [...pending.map(({ id }) => toNodePod(id)), ...[...listed.keys()].sort().map(toNodePod).sort(orders[sort])];
+  const pending = reports.filter(({ id, phase }) => phase === 'Pending' && !rowsByPod.has(id));
+  return [
+    ...pending.map(({ id }) => toNodePod(id)),
+    ...[...rowsByPod.keys()].sort().map(toNodePod).sort(podComparators[sort]),
+  ];
 }

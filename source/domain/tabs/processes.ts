@@ -15,7 +15,7 @@ export interface Process {
 }
 
 /** Holds two readings of one node, with their times in ms since the epoch. */
-export interface Two<T> {
+export interface ReadingPair<T> {
   readonly now: T;
   readonly at: number;
   readonly before: T;
@@ -23,7 +23,7 @@ export interface Two<T> {
 }
 
 /** Returns the usage in percent of one CPU, to a tenth, or null if the two readings give no valid value. */
-export function processCpuPercent(seconds: number, before: number, elapsedMs: number): number | null {
+export function computeCpuPercent(seconds: number, before: number, elapsedMs: number): number | null {
   if (elapsedMs <= 0 || seconds < before) return null;
   return Math.round(((seconds - before) * 1_000_000) / elapsedMs) / 10;
 }
@@ -32,44 +32,49 @@ export function processCpuPercent(seconds: number, before: number, elapsedMs: nu
  * Maps each PID to its CPU usage between two readings, in percent of one CPU as in top. If the command changed or the
  * CPU time decreased, the PID belongs to a new process.
  */
-export function processorShares({ now, at, before, beforeAt }: Two<readonly Process[]>): ReadonlyMap<number, number> {
+export function getProcessCpuPercents({
+  now,
+  at,
+  before,
+  beforeAt,
+}: ReadingPair<readonly Process[]>): ReadonlyMap<number, number> {
   const known = new Map(before.map((process) => [process.pid, process]));
   return new Map(
     now.flatMap(({ pid, command, cpuSeconds }) => {
       const old = known.get(pid);
-      const share = old?.command === command ? processCpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
+      const share = old?.command === command ? computeCpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
       return share === null ? [] : [[pid, share] as const];
     }),
   );
 }
 
-export type ProcessSort = 'cpu' | 'memory' | 'pid' | 'command';
+export type ProcessSortKey = 'cpu' | 'memory' | 'pid' | 'command';
 
-type Compare = (a: Process, b: Process) => number;
+type ProcessComparator = (a: Process, b: Process) => number;
 
 /** When sorting by CPU, processes that are missing from `cpuPercents` come last, by total CPU time. */
 export function sortProcesses(
   processes: readonly Process[],
-  sort: ProcessSort,
-  shares: ReadonlyMap<number, number>,
+  sort: ProcessSortKey,
+  cpuPercents: ReadonlyMap<number, number>,
 ): readonly Process[] {
-  const share = ({ pid }: Process): number => shares.get(pid) ?? -1;
-  const orders: Readonly<Record<ProcessSort, Compare>> = {
+  const share = ({ pid }: Process): number => cpuPercents.get(pid) ?? -1;
+  const comparators: Readonly<Record<ProcessSortKey, ProcessComparator>> = {
     cpu: (a, b) => share(b) - share(a) || b.cpuSeconds - a.cpuSeconds,
     memory: (a, b) => (b.residentBytes ?? -1) - (a.residentBytes ?? -1),
     pid: () => 0,
     command: (a, b) => (a.command < b.command ? -1 : a.command > b.command ? 1 : 0),
   };
-  return processes.toSorted((a, b) => orders[sort](a, b) || a.pid - b.pid);
+  return processes.toSorted((a, b) => comparators[sort](a, b) || a.pid - b.pid);
 }
 
 /** `byPid` maps a PID to its parent, or to null if that could not be read. `all` counts all processes. */
-export interface Parents {
+export interface ProcessParents {
   readonly byPid: Readonly<Record<string, number | null>>;
   readonly all: number;
 }
 
-export interface Placed {
+export interface ProcessTreeRow {
   readonly process: Process;
   readonly depth: number;
 }
@@ -78,27 +83,27 @@ export interface Placed {
  * Lists children below their parents, keeping the given order on each level. A process with an unknown parent goes to
  * the top level. No process is dropped, even if the parents form a cycle.
  */
-export function processTree(sorted: readonly Process[], { byPid }: Parents): readonly Placed[] {
+export function buildProcessTree(sorted: readonly Process[], { byPid }: ProcessParents): readonly ProcessTreeRow[] {
   const known = new Set(sorted.map(({ pid }) => pid));
   const getParentPid = ({ pid }: Process): number | null => {
     const parent = byPid[pid] ?? null;
     return parent !== null && parent !== pid && known.has(parent) ? parent : null;
   };
   const children = Map.groupBy(sorted, getParentPid);
-  const placed: Placed[] = [];
+  const rows: ProcessTreeRow[] = [];
   const seen = new Set<number>();
-  const place = (roots: readonly Process[]): void => {
-    const open = roots.map((process): Placed => ({ process, depth: 0 })).toReversed();
-    for (let next = open.pop(); next; next = open.pop()) {
+  const addSubtrees = (roots: readonly Process[]): void => {
+    const stack = roots.map((process): ProcessTreeRow => ({ process, depth: 0 })).toReversed();
+    for (let next = stack.pop(); next; next = stack.pop()) {
       const { process, depth } = next;
       if (seen.has(process.pid)) continue;
       seen.add(process.pid);
-      placed.push(next);
+      rows.push(next);
       const below = children.get(process.pid) ?? [];
-      open.push(...below.map((child) => ({ process: child, depth: depth + 1 })).toReversed());
+      stack.push(...below.map((child) => ({ process: child, depth: depth + 1 })).toReversed());
     }
   };
-  place(children.get(null) ?? []);
-  for (const process of sorted) if (!seen.has(process.pid)) place([process]);
-  return placed;
+  addSubtrees(children.get(null) ?? []);
+  for (const process of sorted) if (!seen.has(process.pid)) addSubtrees([process]);
+  return rows;
 }

@@ -26,7 +26,7 @@ export interface ResourceTable {
   readonly rows: readonly (readonly string[])[];
 }
 
-export interface ResourceText {
+export interface ResourceYaml {
   readonly text: string;
   /** This is the resource's own type name in lower case, or null if it cannot be read. */
   readonly type: string | null;
@@ -49,45 +49,53 @@ export function isSafeArgument(word: string): boolean {
  * lets every role read some of them: the arguments of extensions and of Talos itself, and META, which holds the
  * passphrase of STATE.
  */
-const sensitiveNames =
+const sensitiveTypePattern =
   /machineconfig|secret|cert|token|kubeconfig|encryption|manifest|registr|siderolink|linkspec|operatorspec|deviceconfig|auditpolicy|authentication|kubespanidentit|trustd|osroot|maintenance|extensionserviceconfig|environment|metakey|etcfile|^configs\b/;
 
-const sensitiveAliases = new Set(['mc', 'mcs', 'osroot', 'os-root', 'env', 'meta', 'mk', 'mks']);
+const sensitiveTypeAliases = new Set(['mc', 'mcs', 'osroot', 'os-root', 'env', 'meta', 'mk', 'mks']);
 
 /** @param name - a type's full name or an alias */
-export function isSensitiveName(name: string): boolean {
+export function isSensitiveTypeName(name: string): boolean {
   const lower = name.toLowerCase();
-  return sensitiveAliases.has(lower) || sensitiveNames.test(lower);
+  return sensitiveTypeAliases.has(lower) || sensitiveTypePattern.test(lower);
 }
 
-const secretKey =
+const secretKeyPattern =
   /token|secret|passw|passphrase|credential|authorization|pre_?shared|salt|(?<!public[_-]?)key(?:data)?$|^(keys|auth|psk|cookie)$/i;
 
 /**
  * These fields may hold anything, such as files written to the machine, Kubernetes manifests, arguments of programs and
  * virtual machines, or HTTP request headers.
  */
-const holdsAnything = /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
+const freeFormKeyPattern =
+  /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
 
 /** Checks whether a field or column with this name holds secret values, in any resource type. */
-export const isSecretKey = (key: string): boolean => secretKey.test(key) || holdsAnything.test(key);
+export const isSecretKey = (key: string): boolean => secretKeyPattern.test(key) || freeFormKeyPattern.test(key);
 
 /**
  * Matches credentials in a URL, e.g. `https://user:password@host`, `?jointoken=…` or `&sig=…`. Every repetition in
  * these patterns is bounded, because the text may be long or crafted to be slow to match.
  */
-const inUrl = /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
+const urlSecretPattern =
+  /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
 /** Matches a secret in a kernel or program argument, e.g. `--token=…` or `password: …`. */
-const inArgument = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
+const argumentSecretPattern = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
 /** Matches a secret that follows its flag as a separate word or list item, e.g. `--token …`. */
-const behindFlag =
+const flagSecretPattern =
   /(?:^|[\s"',])--?[\w-]{0,60}(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w-]{0,60}["']?[\s,]{1,20}["']?[^\s"',\]-]/i;
 /** Matches base64-encoded JSON, and tokens with well-known prefixes. */
-const tokens = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-)[\w-]{15}/;
+const accessTokenPattern = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-)[\w-]{15}/;
 /** Matches any PEM block except a certificate, whether plain or base64-encoded. */
-const pem = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
+const pemSecretPattern = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
 
-const secretTextPatterns = [inUrl, inArgument, behindFlag, tokens, pem];
+const secretTextPatterns = [
+  urlSecretPattern,
+  argumentSecretPattern,
+  flagSecretPattern,
+  accessTokenPattern,
+  pemSecretPattern,
+];
 
 export const isSecretText = (text: string): boolean => secretTextPatterns.some((pattern) => pattern.test(text));
 
@@ -145,25 +153,25 @@ export interface ResourceWatch {
   readonly isCut: boolean;
 }
 
-export const noWatch: ResourceWatch = { resources: new Map(), changes: [], isCut: false };
+export const emptyResourceWatch: ResourceWatch = { resources: new Map(), changes: [], isCut: false };
 
 const maxWatchedResources = 2000;
 const maxResourceChanges = 500;
 const maxFieldsPerChange = 20;
 
-export function changedFields(
+export function diffResourceFields(
   before: readonly ResourceField[],
   after: readonly ResourceField[],
 ): readonly FieldChange[] {
-  const was = new Map(before.map(({ path, text }) => [path, text]));
-  const is = new Map(after.map(({ path, text }) => [path, text]));
-  return [...new Set([...was.keys(), ...is.keys()])]
-    .filter((path) => was.get(path) !== is.get(path))
+  const oldValues = new Map(before.map(({ path, text }) => [path, text]));
+  const newValues = new Map(after.map(({ path, text }) => [path, text]));
+  return [...new Set([...oldValues.keys(), ...newValues.keys()])]
+    .filter((path) => oldValues.get(path) !== newValues.get(path))
     .slice(0, maxFieldsPerChange)
-    .map((path) => ({ path, before: was.get(path) ?? null, after: is.get(path) ?? null }));
+    .map((path) => ({ path, before: oldValues.get(path) ?? null, after: newValues.get(path) ?? null }));
 }
 
-export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEvent[]): ResourceWatch {
+export function applyWatchEvents(watch: ResourceWatch, events: readonly WatchEvent[]): ResourceWatch {
   if (events.length === 0) return watch;
   const resources = new Map(watch.resources);
   const changes: ResourceChange[] = [];
@@ -176,7 +184,7 @@ export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEven
     else if (before || resources.size < maxWatchedResources) resources.set(key, resource);
     else isCut = true;
     number += 1;
-    const fields = before && event === 'updated' ? changedFields(before.fields, resource.fields) : [];
+    const fields = before && event === 'updated' ? diffResourceFields(before.fields, resource.fields) : [];
     changes.push({ number, event, id: resource.id, version: resource.version, at, changes: fields });
   }
   return { resources, changes: [...watch.changes, ...changes].slice(-maxResourceChanges), isCut };
@@ -186,13 +194,16 @@ export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEven
  * Returns the changes, newest first, without the resources that already existed when the stream started.
  * @param known - "ID version" of each existing resource; if null, all initial `created` events are left out
  */
-export function newChanges({ changes }: ResourceWatch, known: ReadonlySet<string> | null): readonly ResourceChange[] {
-  const wasTouched = new Set<string>();
+export function listNewChanges(
+  { changes }: ResourceWatch,
+  known: ReadonlySet<string> | null,
+): readonly ResourceChange[] {
+  const touchedIds = new Set<string>();
   const isNew = ({ event, id, version }: ResourceChange): boolean => {
     if (event === 'created') {
-      return wasTouched.has(id) || (known !== null && !known.has(`${id} ${version}`));
+      return touchedIds.has(id) || (known !== null && !known.has(`${id} ${version}`));
     }
-    wasTouched.add(id);
+    touchedIds.add(id);
     return true;
   };
   return changes.filter(isNew).toReversed();

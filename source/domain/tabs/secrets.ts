@@ -1,26 +1,26 @@
-import { fieldsOfKind, type KnownField } from './known-fields.ts';
+import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
 import { isSecretFlag, isSecretKey, isSecretText } from './resources.ts';
 
-export const hiddenMark = '●●● hidden';
+export const hiddenSecretText = '●●● hidden';
 
 /**
  * From Talos 1.15 on, a resource with `redactedAnnotation` has the word REDACTED in place of each secret that the role
  * may not read (pkg/machinery/redactable in siderolabs/talos).
  */
-export const withHiddenMarks = (text: string): string => text.replaceAll('REDACTED', hiddenMark);
+export const replaceRedactedMarkers = (text: string): string => text.replaceAll('REDACTED', hiddenSecretText);
 
-export const redactedBy = 'talos.dev/redacted';
+export const redactedAnnotation = 'talos.dev/redacted';
 
 /** The value of an unknown field is hidden because it may be secret. */
-const unknownMark = `${hiddenMark}: unknown field`;
+const hiddenUnknownFieldText = `${hiddenSecretText}: unknown field`;
 
 /** Matches keys and hashes, on one or more lines. Of such texts, only certificates are worth showing. */
-const base64 = /^\s*[A-Za-z0-9+/_-]{40,}={0,2}(?:\s|$)/;
-const certificate = 'LS0tLS1CRUdJTiBDRVJUSUZJQ0FUR';
+const longBase64Pattern = /^\s*[A-Za-z0-9+/_-]{40,}={0,2}(?:\s|$)/;
+const base64CertificatePrefix = 'LS0tLS1CRUdJTiBDRVJUSUZJQ0FUR';
 
 /** A certificate is public, unless its key follows it. */
-function isPublic(encoded: string): boolean {
-  if (!encoded.startsWith(certificate)) return false;
+function isPublicCertificate(encoded: string): boolean {
+  if (!encoded.startsWith(base64CertificatePrefix)) return false;
   try {
     return !atob(encoded).includes('PRIVATE KEY');
   } catch {
@@ -29,79 +29,82 @@ function isPublic(encoded: string): boolean {
 }
 
 export const isLikelySecret = (text: string): boolean =>
-  isSecretText(text) || (base64.test(text) && !isPublic(text.trimStart()));
+  isSecretText(text) || (longBase64Pattern.test(text) && !isPublicCertificate(text.trimStart()));
 
-type Fields = Readonly<Record<string, unknown>>;
+type FieldMap = Readonly<Record<string, unknown>>;
 
-const isFields = (value: unknown): value is Fields =>
+const isFields = (value: unknown): value is FieldMap =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Date);
 
 /** Hides every value except booleans and empty ones. */
-function hideAll(value: unknown, mark = hiddenMark): unknown {
-  if (Array.isArray(value)) return value.map((one) => hideAll(one, mark));
-  if (isFields(value)) return mapFields(value, (_, one) => hideAll(one, mark));
-  return value === null || value === '' || typeof value === 'boolean' ? value : mark;
+function hideAllValues(value: unknown, placeholder = hiddenSecretText): unknown {
+  if (Array.isArray(value)) return value.map((one) => hideAllValues(one, placeholder));
+  if (isFields(value)) return mapFields(value, (_, one) => hideAllValues(one, placeholder));
+  return value === null || value === '' || typeof value === 'boolean' ? value : placeholder;
 }
 
 /** Replaces the value of each field, and hides names that are secrets themselves. */
-function mapFields(fields: Fields, change: (key: string, value: unknown) => unknown): Fields {
+function mapFields(fields: FieldMap, change: (key: string, value: unknown) => unknown): FieldMap {
   return Object.fromEntries(
-    Object.entries(fields).map(([key, value]) => [isLikelySecret(key) ? hiddenMark : key, change(key, value)]),
+    Object.entries(fields).map(([key, value]) => [isLikelySecret(key) ? hiddenSecretText : key, change(key, value)]),
   );
 }
 
 /** Keeps the name visible, both in `NAME=value` and in a container's `{name: NAME, value: …}`. */
-function hideVariable(variable: unknown): unknown {
+function hideEnvVariableValue(variable: unknown): unknown {
   if (isFields(variable) && typeof variable.name === 'string')
-    return { ...(hideAll(variable) as Fields), name: variable.name };
+    return { ...(hideAllValues(variable) as FieldMap), name: variable.name };
   // A text that ends with `=` is not a name but a base64 key.
   const name = typeof variable === 'string' ? /^[A-Z_]\w{0,200}=(?!=|$)/i.exec(variable)?.[0] : undefined;
-  return name === undefined ? hideAll(variable) : `${name}${hiddenMark}`;
+  return name === undefined ? hideAllValues(variable) : `${name}${hiddenSecretText}`;
 }
 
-const isEnvironment = (key: string, value: unknown): value is readonly unknown[] =>
+const isEnvVariableList = (key: string, value: unknown): value is readonly unknown[] =>
   /^env(ironment)?$/.test(key) && Array.isArray(value);
 
 /** Detects pairs such as `{name: X-Api-Key, value: …}`, at any level. */
-const isNamedSecret = ({ name }: Fields, key: string): boolean =>
+const isNamedSecret = ({ name }: FieldMap, key: string): boolean =>
   key === 'value' && typeof name === 'string' && isSecretKey(name);
 
 /** Detects secrets by name and value in free-form data, e.g. the configuration of a Kubernetes component. */
 export function withoutLikelySecrets(value: unknown): unknown {
-  if (typeof value === 'string') return isLikelySecret(value) ? hiddenMark : value;
+  if (typeof value === 'string') return isLikelySecret(value) ? hiddenSecretText : value;
   if (Array.isArray(value))
-    return value.map((one, at) => (isSecretFlag(value[at - 1]) ? hideAll(one) : withoutLikelySecrets(one)));
+    return value.map((one, at) => (isSecretFlag(value[at - 1]) ? hideAllValues(one) : withoutLikelySecrets(one)));
   if (!isFields(value)) return value;
   return mapFields(value, (key, one) => {
-    if (isEnvironment(key, one)) return one.map(hideVariable);
-    return isSecretKey(key) || isNamedSecret(value, key) ? hideAll(one) : withoutLikelySecrets(one);
+    if (isEnvVariableList(key, one)) return one.map(hideEnvVariableValue);
+    return isSecretKey(key) || isNamedSecret(value, key) ? hideAllValues(one) : withoutLikelySecrets(one);
   });
 }
 
-function withoutFields(value: unknown, field: KnownField, mark: string): unknown {
-  if (Array.isArray(value)) return value.map((one) => withoutFields(one, field, mark));
-  if (!isFields(value)) return hideAll(value, mark);
+function redactSubfields(value: unknown, field: KnownConfigField, placeholder: string): unknown {
+  if (Array.isArray(value)) return value.map((one) => redactSubfields(one, field, placeholder));
+  if (!isFields(value)) return hideAllValues(value, placeholder);
   return mapFields(value, (key, one) => {
     const known = field.fields?.get(key) ?? field.fields?.get('*');
-    if (known === undefined) return hideAll(one, mark);
-    return known.rule === 'secret' && isEnvironment(key, one) ? one.map(hideVariable) : shown(one, known, mark);
+    if (known === undefined) return hideAllValues(one, placeholder);
+    return known.rule === 'secret' && isEnvVariableList(key, one)
+      ? one.map(hideEnvVariableValue)
+      : redactValue(one, known, placeholder);
   });
 }
 
 /** @param placeholder - replaces the values of unknown fields */
-function shown(value: unknown, field: KnownField, mark: string): unknown {
+function redactValue(value: unknown, field: KnownConfigField, placeholder: string): unknown {
   if (field.rule === 'any') return withoutLikelySecrets(value);
-  if (field.fields !== null) return withoutFields(value, field, field.rule === 'secret' ? hiddenMark : mark);
-  if (field.rule === 'secret') return hideAll(value);
-  if (Array.isArray(value)) return value.map((one) => shown(one, field, mark));
-  if (isFields(value)) return hideAll(value, mark);
+  if (field.fields !== null)
+    return redactSubfields(value, field, field.rule === 'secret' ? hiddenSecretText : placeholder);
+  if (field.rule === 'secret') return hideAllValues(value);
+  if (Array.isArray(value)) return value.map((one) => redactValue(one, field, placeholder));
+  if (isFields(value)) return hideAllValues(value, placeholder);
   // A URL may contain a password.
-  return typeof value === 'string' && isSecretText(value) ? hiddenMark : value;
+  return typeof value === 'string' && isSecretText(value) ? hiddenSecretText : value;
 }
 
 /** Returns `value` without its secrets, treating it as the field `key` of `parent`. */
-export function shownField(holder: KnownField, key: string, value: unknown): unknown {
-  const whole = shown({ [key]: value }, holder, unknownMark);
+export function redactField(parent: KnownConfigField, key: string, value: unknown): unknown {
+  const whole = redactValue({ [key]: value }, parent, hiddenUnknownFieldText);
   return isFields(whole) ? Object.values(whole)[0] : whole;
 }
 
@@ -111,7 +114,7 @@ export function shownField(holder: KnownField, key: string, value: unknown): unk
  */
 export function withoutSecrets(document: unknown): unknown {
   const kind = isFields(document) && 'kind' in document ? document.kind : null;
-  return shown(document, fieldsOfKind(kind), unknownMark);
+  return redactValue(document, getFieldsForKind(kind), hiddenUnknownFieldText);
 }
 
 /** Holds two versions of a machine configuration as lines. Both are free of control characters. */

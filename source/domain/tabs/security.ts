@@ -1,4 +1,4 @@
-import { isFrom } from '../minors.ts';
+import { isAtLeastMinor } from '../minors.ts';
 
 /** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {
@@ -19,7 +19,7 @@ export interface SecurityState {
  * The versions come from SecurityStateSpec in the API references of Talos 1.6 to 1.11, and from pull requests 10639 and
  * 12001 of siderolabs/talos.
  */
-export const cameWith = {
+export const minTalosVersionByField = {
   bootedWithUki: '1.10',
   selinux: '1.10',
   fips: '1.11',
@@ -27,8 +27,9 @@ export const cameWith = {
 } as const satisfies Partial<Record<keyof SecurityState, string>>;
 
 /** Talos omits values that are false or disabled, so they are filled in if the version supports the field. */
-export function withLeftOut(state: SecurityState, talosVersion: string | null): SecurityState {
-  const isSupported = (field: keyof typeof cameWith): boolean => isFrom(cameWith[field], talosVersion) === true;
+export function fillOmittedSecurityFields(state: SecurityState, talosVersion: string | null): SecurityState {
+  const isSupported = (field: keyof typeof minTalosVersionByField): boolean =>
+    isAtLeastMinor(minTalosVersionByField[field], talosVersion) === true;
   const { bootedWithUki, moduleSignatureEnforced, selinux, fips } = state;
   return {
     ...state,
@@ -40,7 +41,7 @@ export function withLeftOut(state: SecurityState, talosVersion: string | null): 
 }
 
 /** The effects are described in admin-guide/kernel-parameters of the Linux documentation. */
-export const weakeningArguments: Readonly<Record<string, string>> = {
+export const insecureKernelArgEffects: Readonly<Record<string, string>> = {
   'mitigations=off': 'the kernel does not mitigate processor flaws, e.g. Spectre and Meltdown',
   'pti=off': 'programs may be able to read the memory of the kernel (Meltdown)',
   nopti: 'programs may be able to read the memory of the kernel (Meltdown)',
@@ -61,11 +62,11 @@ export interface KernelProtection {
 }
 
 /** Takes the words of the kernel command line. If an argument appears twice, the last one counts. */
-export function kernelProtection(words: readonly string[]): KernelProtection {
+export function extractKernelProtection(words: readonly string[]): KernelProtection {
   const last = new Map(words.map((word) => [word.split('=')[0] ?? '', word]));
   const lockdown = last.get('lockdown')?.slice('lockdown='.length) ?? '';
   return {
-    weakening: [...last.values()].filter((word) => Object.hasOwn(weakeningArguments, word)),
+    weakening: [...last.values()].filter((word) => Object.hasOwn(insecureKernelArgEffects, word)),
     lockdown: lockdown === 'integrity' || lockdown === 'confidentiality' ? lockdown : null,
   };
 }

@@ -1,25 +1,31 @@
 import { minuteMs } from '../duration.ts';
-import { type Absence, isPlanned, leavingStage } from './absences.ts';
-import { type EntryDraft, entryNodes, joinSeries, type TimelineContext } from './drafts.ts';
+import { getLeavingStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
+import { type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
-import { machineKey } from './notes.ts';
-import { forHowLong, type JoinedSpell, lengthText, stillLasts, timesOfSpell } from './spells.ts';
+import { getMachineKey } from './notes.ts';
+import {
+  formatDurationSuffix,
+  formatRoundedDuration,
+  getPeriodTimes,
+  isPeriodOngoing,
+  type MergedPeriod,
+} from './spells.ts';
 
 /** A planned reboot that takes longer than this counts as a problem. */
-const overdueMs = 15 * minuteMs;
+const maxPlannedRebootMs = 15 * minuteMs;
 
-export const nextTimeAdvice =
+export const captureKernelLogHint =
   'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
 
 type EntryDescription = Pick<EntryDraft, 'kind' | 'gravity' | 'text' | 'details' | 'series'>;
 
-const ofStage: Readonly<Record<string, string>> = {
+const operationByStage: Readonly<Record<string, string>> = {
   'shutting down': 'shutdown',
   resetting: 'reset',
   upgrading: 'upgrade',
 };
 
-const done: Readonly<Record<string, string>> = {
+const completedOperationLabels: Readonly<Record<string, string>> = {
   shutdown: 'shut down',
   reset: 'reset',
   rollback: 'Talos rolled back',
@@ -27,22 +33,27 @@ const done: Readonly<Record<string, string>> = {
   install: 'installed',
 };
 
-export const describeCompletedOperation = (deed: string): string => done[deed] ?? 'rebooted';
+export const describeCompletedOperation = (operation: string): string =>
+  completedOperationLabels[operation] ?? 'rebooted';
 
-function getAbsenceOperation(absence: Absence): string {
+function getAbsenceOperation(absence: MachineAbsence): string {
   const { ours, boot } = absence;
   if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
   const logged = boot?.cause === 'requested' ? boot.detail : null;
-  return ours.at(-1)?.kind ?? logged ?? ofStage[leavingStage(absence) ?? ''] ?? 'reboot';
+  return ours.at(-1)?.kind ?? logged ?? operationByStage[getLeavingStage(absence) ?? ''] ?? 'reboot';
 }
 
-function byWhom({ ours, boot }: Absence): string {
+function describeInitiator({ ours, boot }: MachineAbsence): string {
   if (ours.length > 0) return ', by you';
   if (boot?.cause !== 'requested') return '';
   return boot.detail === 'Ctrl+Alt+Del' ? ' with Ctrl+Alt+Del' : ' through the Talos API';
 }
 
-const calm = (kind: EntryDescription['kind'], text: string, details: readonly string[] = []): EntryDescription => ({
+const describeRoutineEvent = (
+  kind: EntryDescription['kind'],
+  text: string,
+  details: readonly string[] = [],
+): EntryDescription => ({
   kind,
   gravity: 'calm',
   text,
@@ -50,15 +61,15 @@ const calm = (kind: EntryDescription['kind'], text: string, details: readonly st
   series: { name: text, withinMs: 30 * minuteMs },
 });
 
-export const failedBootAdvice = 'Check its kernel log from before this boot for the task that failed.';
+export const failedBootHint = 'Check its kernel log from before this boot for the task that failed.';
 
-function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[]): EntryDescription {
+function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: readonly string[]): EntryDescription {
   if (boot.cause === 'failed') {
     const text = `Talos rebooted itself: ${boot.detail}`;
-    return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootAdvice] };
+    return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootHint] };
   }
   const { from, ours } = absence;
-  const [deed, by] = [getAbsenceOperation(absence), byWhom(absence)];
+  const [operation, by] = [getAbsenceOperation(absence), describeInitiator(absence)];
   const requested = ours.findLast((one) => one.kind === 'upgrade')?.version;
   const target = requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
@@ -70,25 +81,27 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
     };
   }
   const to = boot.version ?? target;
-  if (from !== null && to !== null && from !== to) return calm('upgrade', `Talos ${from} → ${to}${by}`, down);
-  if (deed === 'upgrade') return calm('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
+  if (from !== null && to !== null && from !== to)
+    return describeRoutineEvent('upgrade', `Talos ${from} → ${to}${by}`, down);
+  if (operation === 'upgrade')
+    return describeRoutineEvent('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
   if (boot.cause === 'power-button' && ours.length === 0) {
-    return calm('boot', 'shut down with the power button', [
+    return describeRoutineEvent('boot', 'shut down with the power button', [
       ...down,
       'The host of a virtual machine sends the same signal.',
     ]);
   }
-  return calm('boot', `${describeCompletedOperation(deed)}${by}`, down);
+  return describeRoutineEvent('boot', `${describeCompletedOperation(operation)}${by}`, down);
 }
 
 /**
  * An orderly reboot may leave the old reset reason in place, so the reason explains only a stop that is known to be
  * unexpected.
  */
-const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
+const hardwareResetLines = ({ hardware }: KnownBoot): readonly string[] =>
   hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
 
-const stopsTogether: NonNullable<EntryDescription['series']> = {
+const simultaneousStopSeries: NonNullable<EntryDescription['series']> = {
   name: 'stopped',
   withinMs: minuteMs,
   // A reboot whose reason is unknown may have been planned.
@@ -97,120 +110,136 @@ const stopsTogether: NonNullable<EntryDescription['series']> = {
   advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
 };
 
-function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): EntryDescription {
+function describeUnexpectedStop({ hardware, detail }: KnownBoot, down: string | null): EntryDescription {
   const reasons = [detail, hardware].filter((one) => one !== null);
   const unknown = 'The cause is unknown: a power loss, a freeze, a panic and a watchdog all look like this.';
   return {
     kind: 'outage',
     gravity: 'bad',
     text: `${down ?? 'stopped unexpectedly'}: ${['no clean shutdown', ...reasons].join(', ')}`,
-    details: reasons.length === 0 ? [unknown, nextTimeAdvice] : [],
-    series: stopsTogether,
+    details: reasons.length === 0 ? [unknown, captureKernelLogHint] : [],
+    series: simultaneousStopSeries,
   };
 }
 
 /** @param down - the downtime as text, e.g. "down for 4 min", or null if it is unknown */
-function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): EntryDescription {
+function describeUnplannedBoot(
+  { from, isFirst, spell: period }: MachineAbsence,
+  boot: KnownBoot,
+  down: string | null,
+): EntryDescription {
   const versions =
     from !== null && boot.version !== null && from !== boot.version ? `Talos ${from} → ${boot.version}` : null;
   if (boot.cause === 'unexpected') {
-    const description = unexpectedStop(boot, down);
+    const description = describeUnexpectedStop(boot, down);
     return versions === null ? description : { ...description, details: [versions, ...description.details] };
   }
-  if (versions !== null) return calm('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
-  if (isFirst && spell === null)
-    return calm('boot', 'started', ['Nothing is known of an earlier boot.', ...lastReset(boot)]);
+  if (versions !== null) return describeRoutineEvent('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
+  if (isFirst && period === null)
+    return describeRoutineEvent('boot', 'started', [
+      'Nothing is known of an earlier boot.',
+      ...hardwareResetLines(boot),
+    ]);
   const logStatus = boot.isLogged ? 'has no lines from before this boot' : 'from before this boot has not been read';
   return {
     kind: 'outage',
     gravity: 'warning',
     text: `rebooted${down === null ? '' : `, ${down}`}: reason unknown`,
-    details: [`Its kernel log ${logStatus}.`, ...lastReset(boot), nextTimeAdvice],
-    series: stopsTogether,
+    details: [`Its kernel log ${logStatus}.`, ...hardwareResetLines(boot), captureKernelLogHint],
+    series: simultaneousStopSeries,
   };
 }
 
-function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineContext) {
-  const { spell } = absence;
-  const log = { id: 'kernel', at: boot.at, isBeforeBoot: !absence.isFirst || spell !== null };
-  const planned = isPlanned(absence);
-  if (spell) {
-    const isBack = spell.sawEnd || spell.until > boot.at;
-    const whole = isBack ? spell : { ...spell, until: boot.at, sawEnd: true };
-    const { details, ...times } = timesOfSpell(whole, spans, now);
-    const down = `down${forHowLong(whole, now)}`;
-    const description = planned ? plannedBoot(absence, boot, [`It was ${down}.`]) : unplannedBoot(absence, boot, down);
+function draftAbsenceWithBoot(absence: MachineAbsence, boot: KnownBoot, { now, spans }: TimelineContext) {
+  const { spell: period } = absence;
+  const log = { id: 'kernel', at: boot.at, isBeforeBoot: !absence.isFirst || period !== null };
+  const planned = isPlannedAbsence(absence);
+  if (period) {
+    const isBack = period.sawEnd || period.until > boot.at;
+    const whole = isBack ? period : { ...period, until: boot.at, sawEnd: true };
+    const { details, ...times } = getPeriodTimes(whole, spans, now);
+    const down = `down${formatDurationSuffix(whole, now)}`;
+    const description = planned
+      ? describePlannedBoot(absence, boot, [`It was ${down}.`])
+      : describeUnplannedBoot(absence, boot, down);
     return { ...times, ...description, log, details: [...description.details, ...details] };
   }
   const { previousEndedAt: last, at } = boot;
   const moment = { at, endedAt: null, isOngoing: false, log };
   if (last === null || last >= at) {
-    return { ...moment, ...(planned ? plannedBoot(absence, boot, []) : unplannedBoot(absence, boot, null)) };
+    return {
+      ...moment,
+      ...(planned ? describePlannedBoot(absence, boot, []) : describeUnplannedBoot(absence, boot, null)),
+    };
   }
   if (boot.cause !== 'unexpected' && boot.cause !== 'unknown') {
     return {
       ...moment,
       at: last,
       endedAt: at,
-      ...plannedBoot(absence, boot, [`It was down for about ${lengthText(at - last)}.`]),
+      ...describePlannedBoot(absence, boot, [`It was down for about ${formatRoundedDuration(at - last)}.`]),
     };
   }
-  if (planned) return { ...moment, ...plannedBoot(absence, boot, []) };
+  if (planned) return { ...moment, ...describePlannedBoot(absence, boot, []) };
   // A quiet kernel logs nothing for hours, so its last line gives only the earliest possible stop time.
-  const down = at - last < 60 * minuteMs ? `down for up to ${lengthText(at - last)}` : null;
-  return { ...moment, notBefore: last, ...unplannedBoot(absence, boot, down) };
+  const down = at - last < 60 * minuteMs ? `down for up to ${formatRoundedDuration(at - last)}` : null;
+  return { ...moment, notBefore: last, ...describeUnplannedBoot(absence, boot, down) };
 }
 
 /** Returns null if the machine is overdue. */
-function plannedAbsence(
-  absence: Absence,
-  spell: JoinedSpell,
+function describePlannedAbsence(
+  absence: MachineAbsence,
+  period: MergedPeriod,
   now: number,
   details: readonly string[],
 ): EntryDescription | null {
-  const [deed, by] = [getAbsenceOperation(absence), byWhom(absence)];
-  if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${describeCompletedOperation(deed)}${by}`, details);
-  if (spell.until - spell.at > overdueMs) return null;
-  const [kind, lasting] = deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
-  return calm(kind, `${stillLasts(spell, now) ? lasting : `${deed} started`}${by}`, details);
+  const [operation, by] = [getAbsenceOperation(absence), describeInitiator(absence)];
+  if (operation === 'shutdown' || operation === 'reset')
+    return describeRoutineEvent('boot', `${describeCompletedOperation(operation)}${by}`, details);
+  if (period.until - period.at > maxPlannedRebootMs) return null;
+  const [kind, lasting] =
+    operation === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
+  return describeRoutineEvent(kind, `${isPeriodOngoing(period, now) ? lasting : `${operation} started`}${by}`, details);
 }
 
-function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: TimelineContext) {
-  const { details, ...times } = timesOfSpell(spell, spans, now);
-  const planned = isPlanned(absence) ? plannedAbsence(absence, spell, now, details) : null;
+function draftAbsenceWithoutBoot(absence: MachineAbsence, period: MergedPeriod, { now, spans }: TimelineContext) {
+  const { details, ...times } = getPeriodTimes(period, spans, now);
+  const planned = isPlannedAbsence(absence) ? describePlannedAbsence(absence, period, now, details) : null;
   if (planned) return { ...times, ...planned };
-  const silence = spell.parts.find(({ what }) => what === 'silent');
-  const after = isPlanned(absence) ? ` after its ${getAbsenceOperation(absence)} began` : '';
-  const again = spell.times > 1 && after === '' ? `, ${spell.times} times` : '';
+  const silence = period.parts.find(({ what }) => what === 'silent');
+  const after = isPlannedAbsence(absence) ? ` after its ${getAbsenceOperation(absence)} began` : '';
+  const again = period.times > 1 && after === '' ? `, ${period.times} times` : '';
   const what = silence ? 'not responding' : 'not back';
   const description: EntryDescription = {
     kind: 'outage',
     gravity: 'bad',
-    text: `${what}${forHowLong(spell, now)}${after}${again}`,
+    text: `${what}${formatDurationSuffix(period, now)}${after}${again}`,
     details: [
       ...(silence?.reason ? [silence.reason] : []),
-      ...(spell.sawEnd ? ['It came back without a reboot.'] : []),
+      ...(period.sawEnd ? ['It came back without a reboot.'] : []),
       ...details,
     ],
   };
   const series = {
-    name: `silent ${times.isOngoing} ${spell.sawStart}`,
+    name: `silent ${times.isOngoing} ${period.sawStart}`,
     withinMs: minuteMs,
     text: (count: number) =>
-      `${count} machines ${spell.sawStart ? 'stopped responding within a minute' : 'not responding'}`,
+      `${count} machines ${period.sawStart ? 'stopped responding within a minute' : 'not responding'}`,
     advice: 'Check what they share: the network, the power supply, or the host of virtual machines.',
   };
-  return { ...times, ...description, series, log: { id: 'kernel', at: spell.at, isBeforeBoot: false } };
+  return { ...times, ...description, series, log: { id: 'kernel', at: period.at, isBeforeBoot: false } };
 }
 
 /** Builds the entry for one absence, before it is merged with those of other machines. */
-export function absenceDraft(absence: Absence, context: TimelineContext): EntryDraft | null {
-  const { machine, boot, spell } = absence;
-  const rest = boot ? withBoot(absence, boot, context) : spell && withoutBoot(absence, spell, context);
+export function draftAbsenceEntry(absence: MachineAbsence, context: TimelineContext): EntryDraft | null {
+  const { machine, boot, spell: period } = absence;
+  const rest = boot
+    ? draftAbsenceWithBoot(absence, boot, context)
+    : period && draftAbsenceWithoutBoot(absence, period, context);
   return (
     rest && {
-      key: `away ${machineKey(machine)} ${spell?.at ?? boot?.at}`,
-      nodes: entryNodes(machine),
+      key: `away ${getMachineKey(machine)} ${period?.at ?? boot?.at}`,
+      nodes: toEntryNodes(machine),
       ...rest,
     }
   );
@@ -220,7 +249,7 @@ export function absenceDraft(absence: Absence, context: TimelineContext): EntryD
 export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
   const seriesByKey = new Map(stops.map(({ key, series }) => [key, series]));
-  const loops = joinSeries(
+  const loops = mergeDraftSeries(
     stops.map((one) => ({
       ...one,
       series: {

@@ -1,17 +1,17 @@
 import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
-import { type KnownBoot, knownBoots } from './known-boots.ts';
-import { filterNotesByKind, type MachineNotes, type NotedMachine } from './notes.ts';
-import { type JoinedSpell, joinSpells } from './spells.ts';
+import { type KnownBoot, listKnownBoots } from './known-boots.ts';
+import { filterNotesByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';
+import { type MergedPeriod, mergePeriods } from './spells.ts';
 
 /** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
-export interface Absence {
-  readonly machine: NotedMachine;
+export interface MachineAbsence {
+  readonly machine: MachineSnapshot;
   /** This boot ended the absence. It is null if the machine did not reboot or is still down. */
   readonly boot: KnownBoot | null;
   /** This is the downtime as a live view observed it. */
-  readonly spell: JoinedSpell | null;
+  readonly spell: MergedPeriod | null;
   /** These commands of talos-tui caused the absence. The oldest comes first. */
   readonly ours: readonly PastChange[];
   /** This is the Talos version that the machine ran before, or null if it is unknown. */
@@ -21,23 +21,23 @@ export interface Absence {
 }
 
 /** A live view may take this long to notice that a machine has gone down or come back. */
-const lateMs = 90_000;
+const maxDetectionDelayMs = 90_000;
 
-export const takesDown = ({ restarts, kind }: PastChange): boolean =>
+export const isDisruptiveChange = ({ restarts, kind }: PastChange): boolean =>
   restarts || kind === 'shutdown' || kind === 'reset';
 
 /** @param since - the time of the previous boot, by which older commands have already taken effect */
 function findCausingChanges(
-  { boot, spell }: Pick<Absence, 'boot' | 'spell'>,
+  { boot, spell: period }: Pick<MachineAbsence, 'boot' | 'spell'>,
   changes: readonly PastChange[],
   since: number,
 ): readonly PastChange[] {
-  const at = spell?.at ?? boot?.at ?? 0;
-  const until = boot?.at ?? spell?.until ?? 0;
+  const at = period?.at ?? boot?.at ?? 0;
+  const until = boot?.at ?? period?.until ?? 0;
   const recent = changes.filter((one) => one.at > since && one.at < until && one.end !== 'failed');
   const isCause = (change: PastChange): boolean => {
-    if (!takesDown(change) || change.at > at + (spell?.sawStart ? minuteMs / 2 : 0)) return false;
-    if (!change.restarts) return !spell?.sawStart || at - change.at < 30 * minuteMs;
+    if (!isDisruptiveChange(change) || change.at > at + (period?.sawStart ? minuteMs / 2 : 0)) return false;
+    if (!change.restarts) return !period?.sawStart || at - change.at < 30 * minuteMs;
     return at < (change.endedAt === null ? change.at + 30 * minuteMs : change.endedAt + 10 * minuteMs);
   };
   // An upgrade may be installed long before the reboot that activates it.
@@ -48,8 +48,8 @@ function findCausingChanges(
 export function findAbsences(
   { machine, notes }: MachineNotes,
   { spans, changes }: TimelineContext,
-): readonly Absence[] {
-  const boots = knownBoots(notes);
+): readonly MachineAbsence[] {
+  const boots = listKnownBoots(notes);
   const own = changes.filter(({ node }) => node === machine.address);
   const away = filterNotesByKind(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
   const times = boots.map(({ at }) => at);
@@ -57,45 +57,47 @@ export function findAbsences(
   const byBoot = Map.groupBy(away, ({ at, what }) =>
     times.findLast((boot) => boot < at - (what === 'silent' ? minuteMs / 2 : 0)),
   );
-  const left = new Set([...byBoot.values()].flatMap((some) => joinSpells(some, minuteMs, spans)));
-  const absences: Absence[] = [];
+  const unmatched = new Set([...byBoot.values()].flatMap((some) => mergePeriods(some, minuteMs, spans)));
+  const absences: MachineAbsence[] = [];
   let from: string | null = null;
   for (const [index, boot] of boots.entries()) {
-    const endsWith = ({ at, until, sawEnd }: JoinedSpell): boolean => {
+    const endsWith = ({ at, until, sawEnd }: MergedPeriod): boolean => {
       // Downtime that starts after a boot belongs to that boot only if the machine returns without another.
-      if (at > boot.at) return at <= boot.at + lateMs && sawEnd && (times[index + 1] ?? Infinity) > until;
-      if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minuteMs / 2;
+      if (at > boot.at) return at <= boot.at + maxDetectionDelayMs && sawEnd && (times[index + 1] ?? Infinity) > until;
+      if (boot.at <= until + maxDetectionDelayMs) return !sawEnd || until >= boot.at - minuteMs / 2;
       // The machine's log may show that it was running all along.
-      const ranOn = (boot.previousEndedAt ?? 0) > until;
-      return !sawEnd && !ranOn && !spans.some((span) => span.at > until && span.at < boot.at - lateMs);
+      const keptRunning = (boot.previousEndedAt ?? 0) > until;
+      return (
+        !sawEnd && !keptRunning && !spans.some((span) => span.at > until && span.at < boot.at - maxDetectionDelayMs)
+      );
     };
-    const spell = [...left].find(endsWith) ?? null;
-    if (spell) left.delete(spell);
-    const ours = findCausingChanges({ boot, spell }, own, times[index - 1] ?? 0);
+    const period = [...unmatched].find(endsWith) ?? null;
+    if (period) unmatched.delete(period);
+    const ours = findCausingChanges({ boot, spell: period }, own, times[index - 1] ?? 0);
     absences.push({
       machine,
       boot,
-      spell,
+      spell: period,
       ours,
       from,
       isFirst: index === 0 && boot.previousEndedAt === null,
     });
     from = boot.version ?? (boot.cause === 'upgrade' ? boot.detail : from);
   }
-  for (const spell of left) {
-    const before = boots.findLast(({ at }) => at < spell.at);
-    const ours = findCausingChanges({ boot: null, spell }, own, before?.at ?? 0);
-    absences.push({ machine, boot: null, spell, ours, from: before?.version ?? null, isFirst: false });
+  for (const period of unmatched) {
+    const before = boots.findLast(({ at }) => at < period.at);
+    const ours = findCausingChanges({ boot: null, spell: period }, own, before?.at ?? 0);
+    absences.push({ machine, boot: null, spell: period, ours, from: before?.version ?? null, isFirst: false });
   }
   return absences;
 }
 
 /** Returns the stage in which the machine was observed going down, or null if it was not observed. */
-export const leavingStage = ({ spell }: Absence): string | null =>
-  spell?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
+export const getLeavingStage = ({ spell: period }: MachineAbsence): string | null =>
+  period?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
 
 /** Talos buffers its log, so the shutdown lines may be missing. Our own commands and observations come first. */
-export const isPlanned = (absence: Absence): boolean =>
+export const isPlannedAbsence = (absence: MachineAbsence): boolean =>
   absence.ours.length > 0 ||
-  leavingStage(absence) !== null ||
+  getLeavingStage(absence) !== null ||
   !['unexpected', 'unknown'].includes(absence.boot?.cause ?? 'unknown');

@@ -1,8 +1,8 @@
-import { kernelHead } from '../logs/format-system.ts';
+import { parseKernelHead } from '../logs/format-system.ts';
 import type { LogMoment } from '../logs/source.ts';
 
 /** Holds one line of /var/log/kernel.log. */
-export interface KeptLine {
+export interface KernelLogLine {
   /** This is the raw line. */
   readonly text: string;
   /** This is null for a line that continues the previous one, or whose header was cut off. */
@@ -13,51 +13,53 @@ export interface KeptLine {
 }
 
 export interface BootLog {
-  readonly lines: readonly KeptLine[];
+  readonly lines: readonly KernelLogLine[];
   /** This is false if the first lines of the boot were lost to log rotation. */
   readonly hasStart: boolean;
   readonly startedAt: number | null;
 }
 
-const talosPrefix = '[talos] ';
+const talosMessagePrefix = '[talos] ';
 
-function keptLine(text: string): KeptLine {
-  const head = kernelHead(text);
+function parseKernelLogLine(text: string): KernelLogLine {
+  const head = parseKernelHead(text);
   if (head === null) return { text, writer: null, message: text, at: null };
   const message = text.slice(head.from);
   if (text.startsWith('kern:')) return { text, writer: 'kernel', message, at: head.time };
-  if (!message.startsWith(talosPrefix)) return { text, writer: 'other', message, at: head.time };
-  return { text, writer: 'talos', message: message.slice(talosPrefix.length), at: head.time };
+  if (!message.startsWith(talosMessagePrefix)) return { text, writer: 'other', message, at: head.time };
+  return { text, writer: 'talos', message: message.slice(talosMessagePrefix.length), at: head.time };
 }
 
 /** A crash can leave half a line, to which Talos appends the first line of the next boot. */
-const firstLine = /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
+const bootStartPattern =
+  /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
 
-function parseKernelLogLines(text: string): readonly KeptLine[] {
+function parseKernelLogLines(text: string): readonly KernelLogLine[] {
   // After a power loss, the file system may have filled the end of the file with zeros.
-  const lines = text.replace(/\0+/g, '\n').replace(firstLine, '\n$&').split('\n');
-  return lines.flatMap((line) => (line.trim() === '' ? [] : keptLine(line)));
+  const lines = text.replace(/\0+/g, '\n').replace(bootStartPattern, '\n$&').split('\n');
+  return lines.flatMap((line) => (line.trim() === '' ? [] : parseKernelLogLine(line)));
 }
 
-const isOfKernel = (line: KeptLine | undefined, pattern: RegExp): boolean =>
+const isKernelLineMatching = (line: KernelLogLine | undefined, pattern: RegExp): boolean =>
   line?.writer === 'kernel' && pattern.test(line.message);
 
 /** An arm64 kernel prints this line before its version. */
-const armStart = /^Booting Linux on physical CPU /;
+const armBootStartPattern = /^Booting Linux on physical CPU /;
 
-const startsBoot = (line: KeptLine, before: KeptLine | undefined): boolean =>
-  isOfKernel(line, armStart) || (isOfKernel(line, /^Linux version /) && !isOfKernel(before, armStart));
+const isBootStart = (line: KernelLogLine, before: KernelLogLine | undefined): boolean =>
+  isKernelLineMatching(line, armBootStartPattern) ||
+  (isKernelLineMatching(line, /^Linux version /) && !isKernelLineMatching(before, armBootStartPattern));
 
 /** No Talos version that saves its logs is older than this, so an earlier time comes from an unset clock. */
-const earliest = Date.UTC(2025, 0);
+const minPlausibleTimestampMs = Date.UTC(2025, 0);
 
-const unitMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+const msByUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** Returns how far the first time sync moved the clock. Go prints a duration as "-491234h5m6.7s". */
-function parseClockJumpMs({ message }: KeptLine): number {
+function parseClockJumpMs({ message }: KernelLogLine): number {
   const [, sign, duration = ''] = /^adjusting time \(jump\) by (-?)([\d.hms]{1,40}) /.exec(message) ?? [];
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
-  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
+  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (msByUnit[unit] ?? 0), 0);
   return Number.isNaN(ms) ? 0 : sign ? -ms : ms;
 }
 
@@ -65,7 +67,7 @@ function parseClockJumpMs({ message }: KeptLine): number {
 const minClockJumpMs = 120_000;
 
 /** Returns a function that gives the offset to add to a line's time if the machine booted with a wrong clock. */
-function createClockCorrection(lines: readonly KeptLine[]): (at: number, index: number) => number {
+function createClockCorrection(lines: readonly KernelLogLine[]): (at: number, index: number) => number {
   const start = lines.find(({ at }) => at !== null)?.at ?? 0;
   const synced = lines.findIndex((line) => line.writer === 'talos' && /^adjusting time /.test(line.message));
   const sync = lines[synced];
@@ -76,53 +78,53 @@ function createClockCorrection(lines: readonly KeptLine[]): (at: number, index: 
     const staysOld = isOld(sync.at ?? start);
     return (at, index) => (staysOld || (index < synced && isOld(at)) ? jump : 0);
   }
-  const set = lines.findIndex(({ at }) => at !== null && at >= earliest);
+  const set = lines.findIndex(({ at }) => at !== null && at >= minPlausibleTimestampMs);
   const lastUnset = lines.slice(0, Math.max(0, set)).findLast(({ at }) => at !== null)?.at ?? null;
   const step = lastUnset === null ? 0 : (lines[set]?.at ?? 0) - lastUnset;
   return (_, index) => (index < set ? step : 0);
 }
 
-function buildBootLog(written: readonly KeptLine[], isCorrect: boolean): BootLog {
-  const hasStart = written[0] !== undefined && startsBoot(written[0], undefined);
+function buildBootLog(written: readonly KernelLogLine[], isCorrect: boolean): BootLog {
+  const hasStart = written[0] !== undefined && isBootStart(written[0], undefined);
   const correction = hasStart && !isCorrect ? createClockCorrection(written) : () => 0;
   const lines = written.map((line, index) => {
     const at = line.at === null ? 0 : line.at + correction(line.at, index);
-    return { ...line, at: at < earliest ? null : Math.round(at) };
+    return { ...line, at: at < minPlausibleTimestampMs ? null : Math.round(at) };
   });
   return { lines, hasStart, startedAt: hasStart ? (lines[0]?.at ?? null) : null };
 }
 
 /** Talos knows the time of the boot only to the second. */
-const isSameStart = (a: number | null | undefined, b: number | null | undefined): boolean =>
+const isSameBootTime = (a: number | null | undefined, b: number | null | undefined): boolean =>
   typeof a === 'number' && typeof b === 'number' && Math.abs(a - b) <= 2000;
 
 /** Splits a saved kernel log into its boots, oldest first. The lines are not sanitised. */
 export function splitBoots(text: string): readonly BootLog[] {
-  const groups: KeptLine[][] = [];
+  const groups: KernelLogLine[][] = [];
   for (const line of parseKernelLogLines(text)) {
     const group = groups.at(-1);
-    if (group && !startsBoot(line, group.at(-1))) group.push(line);
+    if (group && !isBootStart(line, group.at(-1))) group.push(line);
     else groups.push([line]);
   }
   const boots: BootLog[] = [];
   for (const group of groups) {
     const before = boots.at(-1)?.startedAt;
-    const boot = buildBootLog(group, isSameStart(group[0]?.at, before));
+    const boot = buildBootLog(group, isSameBootTime(group[0]?.at, before));
     // If the controller that writes the file restarts, it writes the whole boot again.
-    if (isSameStart(boot.startedAt, before)) boots.pop();
+    if (isSameBootTime(boot.startedAt, before)) boots.pop();
     boots.push(boot);
   }
   return boots;
 }
 
 /** Two sources may disagree by this much about when a machine booted. */
-const sameBootMs = 10 * 60_000;
+const bootTimeToleranceMs = 10 * 60_000;
 
 /**
  * Finds the boot that was running at the moment or, with `isBeforeBoot`, the boot before the one that started then.
  * Without a moment, it returns the previous boot.
  */
-export function bootLogAt(boots: readonly BootLog[], moment: LogMoment | undefined): BootLog | undefined {
+export function findBootLogAt(boots: readonly BootLog[], moment: LogMoment | undefined): BootLog | undefined {
   if (!moment) return boots.at(-2);
   const { at, isBeforeBoot } = moment;
   if (!isBeforeBoot) {
@@ -130,5 +132,5 @@ export function bootLogAt(boots: readonly BootLog[], moment: LogMoment | undefin
   }
   const distances = boots.map(({ startedAt }) => Math.abs((startedAt ?? Infinity) - at));
   const nearest = distances.reduce((min, one) => Math.min(min, one), Infinity);
-  return nearest <= sameBootMs ? boots[distances.indexOf(nearest) - 1] : undefined;
+  return nearest <= bootTimeToleranceMs ? boots[distances.indexOf(nearest) - 1] : undefined;
 }

@@ -1,4 +1,4 @@
-import { type BootLog, type KeptLine, splitBoots } from './boot-log.ts';
+import { type BootLog, type KernelLogLine, splitBoots } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /*
@@ -6,68 +6,70 @@ import type { MemoryKill, PastBoot } from './types.ts';
  * if a pattern allows it.
  */
 
-type Reason = Pick<PastBoot, 'cause' | 'detail'>;
+type BootReason = Pick<PastBoot, 'cause' | 'detail'>;
 
-const requested = (detail: string): Reason => ({ cause: 'requested', detail });
+const createRequestedReason = (detail: string): BootReason => ({ cause: 'requested', detail });
 
-const requests: readonly (readonly [RegExp, Reason])[] = [
-  [/^reboot via API received/, requested('reboot')],
-  [/^shutdown via API received/, requested('shutdown')],
-  [/^rollback via API received/, requested('rollback')],
-  [/^reset request received/, requested('reset')],
-  [/^reboot via SIGINT received/, requested('Ctrl+Alt+Del')],
-  [/^shutdown via SIGTERM received/, requested('shutdown')],
+const shutdownRequestPatterns: readonly (readonly [RegExp, BootReason])[] = [
+  [/^reboot via API received/, createRequestedReason('reboot')],
+  [/^shutdown via API received/, createRequestedReason('shutdown')],
+  [/^rollback via API received/, createRequestedReason('rollback')],
+  [/^reset request received/, createRequestedReason('reset')],
+  [/^reboot via SIGINT received/, createRequestedReason('Ctrl+Alt+Del')],
+  [/^shutdown via SIGTERM received/, createRequestedReason('shutdown')],
   [/^shutdown via ACPI received/, { cause: 'power-button', detail: null }],
   [/^upgrade request received/, { cause: 'upgrade', detail: null }],
 ];
 
-const sequence = /^(reboot|shutdown|reset|upgrade|stageUpgrade) sequence: \d/;
+const shutdownSequencePattern = /^(reboot|shutdown|reset|upgrade|stageUpgrade) sequence: \d/;
 
 /**
  * Talos may refuse a request, so a request counts only if the machine goes down within this time. The limit allows for
  * an upgrade, which pulls its image first.
  */
-const requestHoldsMs = 15 * 60_000;
+const maxRequestAgeMs = 15 * 60_000;
 
-const isSoon = (from: number | null, to: number | null): boolean =>
-  from === null || to === null || to - from <= requestHoldsMs;
+const isWithinRequestAge = (from: number | null, to: number | null): boolean =>
+  from === null || to === null || to - from <= maxRequestAgeMs;
 
 /** Returns the last request in the lines, unless it is too old at the time `at`. */
-function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null {
+function findShutdownRequest(lines: readonly KernelLogLine[], at: number | null): BootReason | null {
   for (const line of lines.toReversed()) {
-    const reason = requests.find(([pattern]) => pattern.test(line.message))?.[1];
-    if (reason) return isSoon(line.at, at) ? reason : null;
+    const reason = shutdownRequestPatterns.find(([pattern]) => pattern.test(line.message))?.[1];
+    if (reason) return isWithinRequestAge(line.at, at) ? reason : null;
   }
   return null;
 }
 
 /** Talos reboots itself after these failures. A request also cancels a boot, but another sequence then follows. */
-const failure = /^(boot|upgrade) sequence: failed|^controller runtime goroutine error/;
+const fatalFailurePattern = /^(boot|upgrade) sequence: failed|^controller runtime goroutine error/;
 
-function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason | null {
-  const index = own.findLastIndex(({ message }) => failure.test(message));
+function findFatalFailure(own: readonly KernelLogLine[], nextStart: number | null): BootReason | null {
+  const index = own.findLastIndex(({ message }) => fatalFailurePattern.test(message));
   const line = own[index];
-  if (!line || own.slice(index).some(({ message }) => sequence.test(message))) return null;
-  const what = failure.exec(line.message)?.[1] ?? 'controller runtime';
+  if (!line || own.slice(index).some(({ message }) => shutdownSequencePattern.test(message))) return null;
+  const what = fatalFailurePattern.exec(line.message)?.[1] ?? 'controller runtime';
   // If a request cancelled the boot, the failure may be the last line that reached the disk.
-  if (what !== 'upgrade' && requestIn(own, line.at)) return null;
+  if (what !== 'upgrade' && findShutdownRequest(own, line.at)) return null;
   const task = own.slice(0, index).findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
-  const step = task && isSoon(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
-  return isSoon(own.at(-1)?.at ?? null, nextStart) ? { cause: 'failed', detail: `its ${what} failed${step}` } : null;
+  const step = task && isWithinRequestAge(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
+  return isWithinRequestAge(own.at(-1)?.at ?? null, nextStart)
+    ? { cause: 'failed', detail: `its ${what} failed${step}` }
+    : null;
 }
 
 /** Returns null if the log does not show how the boot ended. */
-function findShutdownReason({ lines }: BootLog, nextStart: number | null): Reason | null {
+function findShutdownReason({ lines }: BootLog, nextStart: number | null): BootReason | null {
   const own = lines.filter(({ writer }) => writer === 'talos');
-  const failed = failureIn(own, nextStart);
+  const failed = findFatalFailure(own, nextStart);
   if (failed) return failed;
-  const index = own.findLastIndex(({ message }) => sequence.test(message));
-  const begun = own[index];
-  if (!begun) return requestIn(own, nextStart);
-  const name = sequence.exec(begun.message)?.[1] ?? '';
+  const index = own.findLastIndex(({ message }) => shutdownSequencePattern.test(message));
+  const sequenceStart = own[index];
+  if (!sequenceStart) return findShutdownRequest(own, nextStart);
+  const name = shutdownSequencePattern.exec(sequenceStart.message)?.[1] ?? '';
   if (name === 'upgrade' || name === 'stageUpgrade') return { cause: 'upgrade', detail: null };
-  const request = requestIn(own.slice(0, index), begun.at);
-  return request && request.cause !== 'upgrade' ? request : requested(name);
+  const request = findShutdownRequest(own.slice(0, index), sequenceStart.at);
+  return request && request.cause !== 'upgrade' ? request : createRequestedReason(name);
 }
 
 function findBootedTalosVersion({ lines }: BootLog): string | null {
@@ -79,37 +81,39 @@ function findBootedTalosVersion({ lines }: BootLog): string | null {
 }
 
 /** Talos 1.13 logs that it has installed an image, and then waits for an ordinary reboot. */
-function hasInstalled({ lines }: BootLog): boolean {
+function hasInstalledUpgrade({ lines }: BootLog): boolean {
   const last = lines.findLast(
     ({ writer, message }) => writer === 'talos' && /^(?:starting upgrade|upgrade failed): /.test(message),
   );
   return last?.message.startsWith('starting upgrade') === true;
 }
 
-const traceLines = 80;
+const maxCallTraceLines = 80;
 
 /** A panic rarely reaches the disk, but the kernel bug that caused it may be the last entry that did. */
 function findKernelCrash({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
-  const [bug] = kernelLines.slice(-traceLines).flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
+  const [bug] = kernelLines
+    .slice(-maxCallTraceLines)
+    .flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
   return bug ?? (kernelLines.some((one) => one.startsWith('Kernel panic')) ? 'kernel panic' : null);
 }
 
-function determineBootReason(before: BootLog | undefined, boot: BootLog): Reason {
+function determineBootReason(before: BootLog | undefined, boot: BootLog): BootReason {
   if (!before) return { cause: 'unknown', detail: 'the kernel log has no earlier boot' };
   const reason = findShutdownReason(before, boot.startedAt);
   if (reason === null) return { cause: 'unexpected', detail: findKernelCrash(before) };
   const [from, to] = [findBootedTalosVersion(before), findBootedTalosVersion(boot)];
   // Talos 1.14 writes nothing about an upgrade to this log, so only the version reveals it.
-  const isOther = from !== null && to !== null && from !== to;
+  const isNewVersion = from !== null && to !== null && from !== to;
   const isUpgrade =
     reason.cause === 'upgrade' ||
-    (reason.cause === 'requested' && reason.detail === 'reboot' && (isOther || hasInstalled(before)));
+    (reason.cause === 'requested' && reason.detail === 'reboot' && (isNewVersion || hasInstalledUpgrade(before)));
   return isUpgrade ? { cause: 'upgrade', detail: to } : reason;
 }
 
 /** A processor may report several reasons, so the most informative ones come first. */
-const resetReasons: readonly (readonly [RegExp, string])[] = [
+const resetReasonPatterns: readonly (readonly [RegExp, string])[] = [
   [/thermal/, 'the CPU reached its thermal limit'],
   [/uncorrected error|parity error/, 'an uncorrectable hardware error reset the machine'],
   [/watchdog timer expired/, 'the hardware watchdog reset the machine'],
@@ -127,37 +131,37 @@ function findHardwareResetReason({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(
     ({ writer, message }) => writer === 'kernel' && message.includes('Previous system reset reason'),
   );
-  return resetReasons.find(([pattern]) => kernelLines.some(({ message }) => pattern.test(message)))?.[1] ?? null;
+  return resetReasonPatterns.find(([pattern]) => kernelLines.some(({ message }) => pattern.test(message)))?.[1] ?? null;
 }
 
-const podUidIn = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;
+const extractPodUid = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;
 
 /** The kernel logs a line for each killed process of a container. Lines this close count as one kill. */
-const oneKillMs = 2000;
+const killGroupWindowMs = 2000;
 
-const killed = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;
+const oomKillPattern = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;
 
 /** @param summary - the kernel's last `oom-kill:` line before the kill, which names the victim's cgroup */
-function parseMemoryKill({ writer, message, at }: KeptLine, summary: KeptLine | null): MemoryKill | null {
+function parseMemoryKill({ writer, message, at }: KernelLogLine, summary: KernelLogLine | null): MemoryKill | null {
   if (at === null) return null;
   if (writer === 'talos' && message.startsWith('Sending SIGKILL to cgroup')) {
-    return { at, podUid: podUidIn(message), process: null };
+    return { at, podUid: extractPodUid(message), process: null };
   }
-  const process = writer === 'kernel' ? killed.exec(message)?.[1] : undefined;
+  const process = writer === 'kernel' ? oomKillPattern.exec(message)?.[1] : undefined;
   if (process === undefined) return null;
-  const cgroup = at - (summary?.at ?? 0) <= oneKillMs ? summary?.message.split('task_memcg=')[1] : '';
-  return { at, podUid: podUidIn(cgroup ?? ''), process };
+  const cgroup = at - (summary?.at ?? 0) <= killGroupWindowMs ? summary?.message.split('task_memcg=')[1] : '';
+  return { at, podUid: extractPodUid(cgroup ?? ''), process };
 }
 
-function findMemoryKills(lines: readonly KeptLine[]): readonly MemoryKill[] {
+function findMemoryKills(lines: readonly KernelLogLine[]): readonly MemoryKill[] {
   const kills: MemoryKill[] = [];
-  let summary: KeptLine | null = null;
+  let summary: KernelLogLine | null = null;
   for (const line of lines) {
     if (line.writer === 'kernel' && line.message.startsWith('oom-kill:')) summary = line;
     const kill = parseMemoryKill(line, summary);
     if (kill === null) continue;
     const last = kills.at(-1);
-    const isSame = last?.podUid && last.podUid === kill.podUid && kill.at - last.at <= oneKillMs;
+    const isSame = last?.podUid && last.podUid === kill.podUid && kill.at - last.at <= killGroupWindowMs;
     if (!isSame) kills.push(kill);
   }
   return kills;

@@ -1,37 +1,43 @@
 import { minuteMs } from '../duration.ts';
-import { explainsConfiguration, type PastChange } from '../history.ts';
+import { isCauseOfConfigUpdate, type PastChange } from '../history.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
-import { takesDown } from './absences.ts';
-import { type EntryDraft, entryNodes, momentAt, type TimelineContext } from './drafts.ts';
+import { isDisruptiveChange } from './absences.ts';
+import { createInstantEntry, type EntryDraft, type TimelineContext, toEntryNodes } from './drafts.ts';
 import {
   filterNotesByKind,
+  getMachineKey,
+  getNoteKey,
   type MachineNotes,
-  machineKey,
-  type NotedMachine,
+  type MachineSnapshot,
   type NoteOfKind,
-  noteKey,
   type TimelineNote,
 } from './notes.ts';
-import { unseenSince } from './spells.ts';
+import { findUnwatchedStart } from './spells.ts';
 
-const change = (kind: EntryDraft['kind'], at: number, text: string) =>
-  ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minuteMs } }) as const;
+const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
+  ({
+    ...createInstantEntry(at),
+    kind,
+    gravity: 'calm',
+    text,
+    series: { name: text, withinMs: 30 * minuteMs },
+  }) as const;
 
 /** Pairs each note with the previous one if they differ. Two instances may have noted the same change. */
-const findChangedPairs = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
+const findChangedPairs = <T>(notes: readonly T[], getValue: (note: T) => unknown): readonly (readonly [T, T])[] =>
   notes.flatMap((note, index) => {
     const before = notes[index - 1];
-    return before === undefined || valueIn(before) === valueIn(note) ? [] : [[before, note] as const];
+    return before === undefined || getValue(before) === getValue(note) ? [] : [[before, note] as const];
   });
 
 /** Returns ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
-const byYou = (changes: readonly PastChange[], at: number, notBefore = at): string =>
+const formatByYouSuffix = (changes: readonly PastChange[], at: number, notBefore = at): string =>
   changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs) ? ', by you' : '';
 
 /** The same kill may be reported by both the kernel and Talos, or by two readings. */
-export const sameKillMs = 3000;
+export const duplicateKillWindowMs = 3000;
 
-function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
+function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly EntryDraft[] {
   const all = filterNotesByKind(notes, 'kill');
   const names = new Map(
     all.flatMap(({ podUid, pod }) => (podUid !== null && pod !== null ? [[podUid, pod] as const] : [])),
@@ -40,17 +46,17 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
     pod ?? names.get(podUid ?? '') ?? process ?? (podUid === null ? 'a process' : 'a pod');
   return [...Map.groupBy(all, getVictim)].flatMap(([victim, kills]) =>
     kills
-      .filter(({ at }, index) => at - (kills[index - 1]?.at ?? 0) > sameKillMs)
+      .filter(({ at }, index) => at - (kills[index - 1]?.at ?? 0) > duplicateKillWindowMs)
       .map((kill): EntryDraft => {
         const { at, pod, podUid, process } = kill;
         const text = `out of memory: ${victim} killed`;
         const isUnnamed = podUid !== null && pod === null && !names.has(podUid);
         return {
-          ...momentAt(at),
-          key: `${noteKey(kill)} ${podUid ?? process}`,
+          ...createInstantEntry(at),
+          key: `${getNoteKey(kill)} ${podUid ?? process}`,
           kind: 'memory',
           gravity: 'warning',
-          nodes: entryNodes(machine),
+          nodes: toEntryNodes(machine),
           text,
           details: [
             ...(process !== null && process !== victim ? [`The killed process was ${process}.`] : []),
@@ -58,7 +64,7 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
           ],
           log: { id: 'kernel', at, isBeforeBoot: false },
           series: {
-            name: `${machineKey(machine)} ${text}`,
+            name: `${getMachineKey(machine)} ${text}`,
             withinMs: 60 * minuteMs,
             text: (count) => `${text} ${count} times`,
           },
@@ -68,73 +74,73 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
 }
 
 /** Covers memory kills, new kubelet versions and configuration changes made outside talos-tui. */
-export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
+export function draftMachineEntries(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
   const { machine, notes } = own;
-  const nodes = entryNodes(machine);
+  const nodes = toEntryNodes(machine);
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
   const kubelets = findChangedPairs(filterNotesByKind(notes, 'kubelet'), ({ version }) => version).map(
     ([before, note]): EntryDraft => {
-      const unseen = unseenSince(spans, note.at);
-      const by = byYou(configures, note.at, unseen.notBefore);
+      const unseen = findUnwatchedStart(spans, note.at);
+      const by = formatByYouSuffix(configures, note.at, unseen.notBefore);
       const text = `kubelet ${before.version} → ${note.version}${by}`;
-      return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
+      return { ...draftChangeEntry('upgrade', note.at, text), ...unseen, key: getNoteKey(note), nodes };
     },
   );
   const configured = filterNotesByKind(notes, 'configured')
-    .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
+    .filter(({ at }) => !changes.some((one) => isCauseOfConfigUpdate(one, machine.address, at)))
     .map(
       (note): EntryDraft => ({
-        ...change('configuration', note.at, 'configuration changed outside talos-tui'),
-        key: noteKey(note),
+        ...draftChangeEntry('configuration', note.at, 'configuration changed outside talos-tui'),
+        key: getNoteKey(note),
         nodes,
         details: ['Talos keeps only the time of the last change, not who made it or what it was.'],
         log: { id: 'kernel', at: note.at, isBeforeBoot: false },
       }),
     );
-  return [...killDrafts(own), ...kubelets, ...configured];
+  return [...draftMemoryKillEntries(own), ...kubelets, ...configured];
 }
 
 /** Covers members that joined or left etcd. */
-export function memberDrafts(
+export function draftEtcdMemberEntries(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,
 ): readonly EntryDraft[] {
   return findChangedPairs(filterNotesByKind(notes, 'members'), ({ members }) => members).flatMap(
     ([before, { at, members }]) => {
-      const unseen = unseenSince(spans, at);
+      const unseen = findUnwatchedStart(spans, at);
       const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
-      const by = byYou(removals, at, unseen.notBefore);
-      const only = (some: typeof members, others: typeof members) =>
+      const by = formatByYouSuffix(removals, at, unseen.notBefore);
+      const difference = (some: typeof members, others: typeof members) =>
         some.filter(({ id }) => !others.some((one) => one.id === id));
       const entry = (id: string, text: string) => ({
-        ...change('etcd', at, text),
+        ...draftChangeEntry('etcd', at, text),
         ...unseen,
         key: `member ${id} ${at}`,
         nodes: [],
       });
       return [
-        ...only(before.members, members).map(
+        ...difference(before.members, members).map(
           ({ id, name }): EntryDraft => ({
             ...entry(id, `etcd member ${name} removed${by}`),
             gravity: by === '' ? 'warning' : 'calm',
           }),
         ),
-        ...only(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
+        ...difference(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
       ];
     },
   );
 }
 
-export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOfKind<'leader'>[] =>
+export const findLeaderChanges = (notes: readonly TimelineNote[]): readonly NoteOfKind<'leader'>[] =>
   findChangedPairs(filterNotesByKind(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
 
 type CommandDescription = readonly [EntryDraft['kind'], string] | null;
 
-const toVersion = (version: string | null): string => (version === null ? '' : ` to ${version}`);
+const formatVersionSuffix = (version: string | null): string => (version === null ? '' : ` to ${version}`);
 
 function describeFailedCommand(one: PastChange): CommandDescription {
   if (one.kind === 'read' && one.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
-  return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${toVersion(one.version)} failed`] : null;
+  return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${formatVersionSuffix(one.version)} failed`] : null;
 }
 
 function describeCommand(one: PastChange): CommandDescription {
@@ -147,23 +153,23 @@ function describeCommand(one: PastChange): CommandDescription {
     case 'restore':
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':
-      return one.restarts ? ['upgrade', `Talos upgraded${toVersion(one.version)}, by you`] : null;
+      return one.restarts ? ['upgrade', `Talos upgraded${formatVersionSuffix(one.version)}, by you`] : null;
     default:
-      return takesDown(one) ? ['boot', `${describeCompletedOperation(one.kind)}, by you`] : null;
+      return isDisruptiveChange(one) ? ['boot', `${describeCompletedOperation(one.kind)}, by you`] : null;
   }
 }
 
 /** Covers commands run through talos-tui. `changes` must omit those that another entry already reports. */
-export function commandDrafts(
+export function draftCommandEntries(
   changes: readonly PastChange[],
-  machines: readonly NotedMachine[],
+  machines: readonly MachineSnapshot[],
 ): readonly EntryDraft[] {
   const names = new Map(machines.map(({ address, name }) => [address, name]));
   return changes.flatMap((one): EntryDraft[] => {
     const [kind, text] = describeCommand(one) ?? [];
     if (kind === undefined || text === undefined) return [];
     const { node, at } = one;
-    const { series, ...entry } = change(kind, at, text);
+    const { series, ...entry } = draftChangeEntry(kind, at, text);
     return [
       {
         ...entry,

@@ -1,6 +1,6 @@
 import type { PastChange } from '../history.ts';
 import { limitLines } from '../words.ts';
-import type { NotedMachine } from './notes.ts';
+import type { MachineSnapshot } from './notes.ts';
 import type { WatchedSpan } from './spells.ts';
 import type { TimelineEntry } from './types.ts';
 
@@ -9,7 +9,7 @@ export interface TimelineContext {
   /** This is the time of the last observation. */
   readonly now: number;
   readonly spans: readonly WatchedSpan[];
-  /** The changes are sorted oldest first, and have been through `placeChanges`. */
+  /** The changes are sorted oldest first, and have been through `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
 }
 
@@ -25,26 +25,26 @@ export interface EntryDraft extends TimelineEntry {
   };
 }
 
-export const entryNodes = (machine: NotedMachine | null): TimelineEntry['nodes'] =>
+export const toEntryNodes = (machine: MachineSnapshot | null): TimelineEntry['nodes'] =>
   machine ? [{ name: machine.name, address: machine.address }] : [];
 
-export const momentAt = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
+export const createInstantEntry = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
 
-const gravities: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
+const severityOrder: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
 const maxDetailLines = 20;
 
-function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
+function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
   const { series, ...entry } = first;
   if (drafts.length === 1) return entry;
   const nodes = [...new Map(drafts.flatMap((one) => one.nodes).map((node) => [node.address, node])).values()];
   const isOngoing = drafts.some((one) => one.isOngoing);
   const text = series?.text?.(drafts.length, drafts) ?? first.text;
-  const named = (one: EntryDraft, line: string): string =>
+  const withNodeName = (one: EntryDraft, line: string): string =>
     nodes.length > 1 && one.nodes[0] ? `${one.nodes[0].name}: ${line}` : line;
   const isCommon = (line: string): boolean => drafts.every(({ details }) => details.includes(line));
   const own = drafts.flatMap((one) =>
     [...(one.text === text ? [] : [one.text]), ...one.details.filter((line) => !isCommon(line))].map((line) =>
-      named(one, line),
+      withNodeName(one, line),
     ),
   );
   const lines = [...new Set(own)];
@@ -54,7 +54,7 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
     nodes,
     text,
     isOngoing,
-    gravity: gravities.find((gravity) => drafts.some((one) => one.gravity === gravity)) ?? first.gravity,
+    gravity: severityOrder.find((gravity) => drafts.some((one) => one.gravity === gravity)) ?? first.gravity,
     endedAt: isOngoing || end === first.at ? null : end,
     details: [
       ...(series?.advice ? [series.advice] : []),
@@ -68,7 +68,7 @@ const isPlannedChange = ({ kind, gravity }: EntryDraft): boolean =>
   gravity === 'calm' && (kind === 'upgrade' || kind === 'boot');
 
 /** Merges each series into one entry, and returns the entries oldest first. */
-export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
+export function mergeDraftSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const groups: EntryDraft[][] = [];
   const latest = new Map<string, EntryDraft[]>();
   /** Maps each address to the start of the entry that holds the machine's last planned change. */
@@ -85,10 +85,10 @@ export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[]
     for (const address of changed) changedAt.set(address, joins ? start : draft.at);
     if (joins) group.push(draft);
     else {
-      const begun = [draft];
-      groups.push(begun);
-      latest.set(name, begun);
+      const newGroup = [draft];
+      groups.push(newGroup);
+      latest.set(name, newGroup);
     }
   }
-  return groups.flatMap((group) => (group[0] ? [asOne(group[0], group)] : []));
+  return groups.flatMap((group) => (group[0] ? [mergeDrafts(group[0], group)] : []));
 }

@@ -1,48 +1,53 @@
 import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
-import { absenceDraft, joinBootLoops } from './absence-entries.ts';
-import { findAbsences, isPlanned } from './absences.ts';
-import { commandDrafts, leaderChanges, machineDrafts, memberDrafts } from './change-entries.ts';
-import { type EntryDraft, entryNodes, joinSeries, momentAt, type TimelineContext } from './drafts.ts';
+import { draftAbsenceEntry, joinBootLoops } from './absence-entries.ts';
+import { findAbsences, isPlannedAbsence } from './absences.ts';
+import {
+  draftCommandEntries,
+  draftEtcdMemberEntries,
+  draftMachineEntries,
+  findLeaderChanges,
+} from './change-entries.ts';
+import { createInstantEntry, type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
 import {
   filterNotesByKind,
+  getMachineKey,
+  getNoteKey,
+  groupNotesByMachine,
   type MachineNotes,
-  machineKey,
-  type NotedMachine,
+  type MachineSnapshot,
+  maxTimelineAgeMs,
   type NoteOfKind,
-  notedMachine,
-  noteKey,
-  notesByMachine,
   type TimelineNote,
-  timelineMs,
+  toMachineSnapshot,
 } from './notes.ts';
-import { watchGapMs } from './observe.ts';
+import { maxWatchGapMs } from './observe.ts';
 import {
-  forHowLong,
-  type JoinedSpell,
-  joinSpells,
-  lengthText,
-  timesOfSpell,
-  unseenSince,
-  watchedSpans,
+  findUnwatchedStart,
+  formatDurationSuffix,
+  formatRoundedDuration,
+  getPeriodTimes,
+  type MergedPeriod,
+  mergePeriods,
+  mergeWatchedSpans,
 } from './spells.ts';
 import type { TimelineEntry } from './types.ts';
 
 export interface TimelineInput {
   readonly notes: readonly TimelineNote[];
   readonly nodes: readonly NodeRecord[];
-  /** The changes are sorted oldest first, and have been through `placeChanges`. */
+  /** The changes are sorted oldest first, and have been through `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
   /** This is the time of the last observation. */
   readonly now: number;
 }
 
 /** Services and etcd need this long to recover after a machine is back, or after a command. */
-const recoveryMs = 5 * minuteMs;
+const recoveryGraceMs = 5 * minuteMs;
 /** An election, or a member that lags briefly, takes less time than this and is ignored. */
-const flickerMs = 15_000;
+const minProblemDurationMs = 15_000;
 
 const entryTemplateByKind = {
   service: { kind: 'service', gravity: 'warning', log: null },
@@ -52,111 +57,113 @@ const entryTemplateByKind = {
   unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
 } as const;
 
-type Lesser = keyof typeof entryTemplateByKind;
+type ProblemPeriodKind = keyof typeof entryTemplateByKind;
 
-function spellDraft(
-  what: Lesser,
-  spell: JoinedSpell,
-  machine: NotedMachine | null,
+function draftPeriodEntry(
+  what: ProblemPeriodKind,
+  period: MergedPeriod,
+  machine: MachineSnapshot | null,
   { spans, now }: TimelineContext,
 ): EntryDraft {
-  const { details, ...times } = timesOfSpell(spell, spans, now);
+  const { details, ...times } = getPeriodTimes(period, spans, now);
   const template = entryTemplateByKind[what];
-  const name = 'text' in template ? template.text : what === 'problem' ? spell.reason : `${spell.subject} failed`;
+  const name = 'text' in template ? template.text : what === 'problem' ? period.reason : `${period.subject} failed`;
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
-    spell.times > 1 && (what === 'service' || !times.isOngoing)
-      ? `${name} ${spell.times} times`
-      : `${lasting}${forHowLong(spell, now)}`;
+    period.times > 1 && (what === 'service' || !times.isOngoing)
+      ? `${name} ${period.times} times`
+      : `${lasting}${formatDurationSuffix(period, now)}`;
   return {
     ...times,
-    key: `${what} ${machineKey(machine)} ${spell.subject} ${spell.at}`,
+    key: `${what} ${getMachineKey(machine)} ${period.subject} ${period.at}`,
     kind: template.kind,
     gravity: template.gravity,
-    nodes: entryNodes(machine),
+    nodes: toEntryNodes(machine),
     text,
-    details: [...(spell.reason === '' || spell.reason === name ? [] : [spell.reason]), ...details],
+    details: [...(period.reason === '' || period.reason === name ? [] : [period.reason]), ...details],
     ...(machine && {
-      log: { id: template.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
+      log: { id: template.log ?? period.subject, at: period.at, isBeforeBoot: false },
       series: { name: `${name} ${times.isOngoing}`, withinMs: minuteMs, text: () => name },
     }),
   };
 }
 
 /** Matches the last event of a service that has started but has not passed a health check yet. */
-const startEvent = /^Started task |started with PID|^Service started as goroutine/;
+const serviceStartPattern = /^Started task |started with PID|^Service started as goroutine/;
 
 /** A service counts as unhealthy from its start until a check passes, which takes up to a minute. */
-const isStarting = ({ what, reason, at, until }: NoteOfKind<'spell'>): boolean =>
-  what === 'service' && until - at < minuteMs && startEvent.test(reason);
+const isServiceStarting = ({ what, reason, at, until }: NoteOfKind<'spell'>): boolean =>
+  what === 'service' && until - at < minuteMs && serviceStartPattern.test(reason);
 
-function spellDrafts(
-  what: Lesser,
-  { machine, notes }: { machine: NotedMachine | null; notes: MachineNotes['notes'] },
+function draftPeriodEntries(
+  what: ProblemPeriodKind,
+  { machine, notes }: { machine: MachineSnapshot | null; notes: MachineNotes['notes'] },
   context: TimelineContext,
 ) {
-  const spells = filterNotesByKind(notes, 'spell').filter(
-    (spell) => spell.what === what && !isStarting(spell) && (machine !== null || spell.machine === null),
+  const periods = filterNotesByKind(notes, 'spell').filter(
+    (period) => period.what === what && !isServiceStarting(period) && (machine !== null || period.machine === null),
   );
   const boots = filterNotesByKind(notes, 'boot').map(({ at }) => at);
-  return [...Map.groupBy(spells, ({ subject }) => subject).values()]
-    .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))
+  return [...Map.groupBy(periods, ({ subject }) => subject).values()]
+    .flatMap((same) => mergePeriods(same, recoveryGraceMs, context.spans, boots))
     .filter(
       ({ at, until, pausedMs, sawStart }) =>
-        what === 'service' || until - at - pausedMs >= flickerMs || (!sawStart && until >= context.now),
+        what === 'service' || until - at - pausedMs >= minProblemDurationMs || (!sawStart && until >= context.now),
     )
-    .map((spell) => spellDraft(what, spell, machine, context));
+    .map((period) => draftPeriodEntry(what, period, machine, context));
 }
 
 const getEntryEnd = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
   isOngoing ? now : (endedAt ?? at);
 
 /** Checks whether the part started during the incident and did not outlast it by much. */
-const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
-  part.at >= whole.at - minuteMs && getEntryEnd(part, now) <= getEntryEnd(whole, now) + recoveryMs;
+const isDuringIncident = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
+  part.at >= incident.at - minuteMs && getEntryEnd(part, now) <= getEntryEnd(incident, now) + recoveryGraceMs;
 
-const isOnIncidentNode = (part: TimelineEntry, whole: TimelineEntry): boolean =>
-  whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
+const isOnIncidentNode = (part: TimelineEntry, incident: TimelineEntry): boolean =>
+  incident.nodes.some(({ address }) => address === part.nodes[0]?.address);
 
 /** A service that fails for a minute, well after the machine is back, is not just starting. But etcd waits for its peers. */
-const isLaterFailure = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
+const isLaterFailure = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
   part.kind === 'service' &&
   part.log?.id !== 'etcd' &&
-  part.at - getEntryEnd(whole, now) > minuteMs / 2 &&
+  part.at - getEntryEnd(incident, now) > minuteMs / 2 &&
   getEntryEnd(part, now) - part.at >= minuteMs;
 
 /** An election belongs to an incident only near its start or end, since the incident may last for days. */
-const isAtIncidentEdge = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
-  isDuring(part, whole, now) &&
-  [whole.at, whole.endedAt ?? whole.at].some((at) => Math.abs(part.at - at) <= recoveryMs);
+const isAtIncidentEdge = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
+  isDuringIncident(part, incident, now) &&
+  [incident.at, incident.endedAt ?? incident.at].some((at) => Math.abs(part.at - at) <= recoveryGraceMs);
 
 /** If the only endpoint reboots, the whole cluster becomes unreachable. */
-function explainsSilence(part: TimelineEntry, whole: TimelineEntry, now: number): boolean {
-  if (whole.gravity === 'calm' && isDuring(part, whole, now)) return true;
-  const bootAt = whole.log?.isBeforeBoot ? whole.log.at : null;
+function isOutageExplainedBy(part: TimelineEntry, incident: TimelineEntry, now: number): boolean {
+  if (incident.gravity === 'calm' && isDuringIncident(part, incident, now)) return true;
+  const bootAt = incident.log?.isBeforeBoot ? incident.log.at : null;
   return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= getEntryEnd(part, now);
 }
 
 /** Adds each part to the details of its incident. Returns the incidents and the parts that belong to none. */
-function absorb(
+function foldIntoIncidents(
   incidents: readonly EntryDraft[],
   parts: readonly EntryDraft[],
-  belongs: (part: EntryDraft, whole: EntryDraft) => boolean,
+  belongs: (part: EntryDraft, incident: EntryDraft) => boolean,
 ): readonly [readonly EntryDraft[], readonly EntryDraft[]] {
-  const sorted = Map.groupBy(parts, (part) => incidents.findLast((whole) => belongs(part, whole)));
-  const formatPart = (part: EntryDraft, whole: EntryDraft): string =>
-    part.nodes[0] && !isOnIncidentNode(part, whole) ? `${part.nodes[0].name}: ${part.text}` : part.text;
-  const withParts = (whole: EntryDraft): EntryDraft => ({
-    ...whole,
-    details: [...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => formatPart(part, whole))])],
+  const sorted = Map.groupBy(parts, (part) => incidents.findLast((incident) => belongs(part, incident)));
+  const formatPart = (part: EntryDraft, incident: EntryDraft): string =>
+    part.nodes[0] && !isOnIncidentNode(part, incident) ? `${part.nodes[0].name}: ${part.text}` : part.text;
+  const withParts = (incident: EntryDraft): EntryDraft => ({
+    ...incident,
+    details: [
+      ...new Set([...incident.details, ...(sorted.get(incident) ?? []).map((part) => formatPart(part, incident))]),
+    ],
   });
   return [incidents.map(withParts), sorted.get(undefined) ?? []];
 }
 
-function unwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[] {
+function draftUnwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[] {
   return spans.flatMap(({ until }, index): EntryDraft[] => {
     const next = spans[index + 1]?.at ?? null;
-    if ((next ?? now) - until <= watchGapMs) return [];
+    if ((next ?? now) - until <= maxWatchGapMs) return [];
     return [
       {
         key: `unwatched ${until}`,
@@ -166,7 +173,7 @@ function unwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[
         endedAt: next,
         isOngoing: next === null,
         nodes: [],
-        text: next === null ? 'not watched since then' : `not watched for ${lengthText(next - until)}`,
+        text: next === null ? 'not watched since then' : `not watched for ${formatRoundedDuration(next - until)}`,
         details: [
           'For this time, the timeline has only what the machines remember. An outage without a reboot leaves no trace.',
         ],
@@ -175,19 +182,19 @@ function unwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[
   });
 }
 
-const leaderDrafts = (notes: readonly TimelineNote[], { spans }: TimelineContext): readonly EntryDraft[] =>
-  leaderChanges(notes).map((note) => ({
-    ...momentAt(note.at),
-    ...unseenSince(spans, note.at),
-    key: noteKey(note),
+const draftLeaderEntries = (notes: readonly TimelineNote[], { spans }: TimelineContext): readonly EntryDraft[] =>
+  findLeaderChanges(notes).map((note) => ({
+    ...createInstantEntry(note.at),
+    ...findUnwatchedStart(spans, note.at),
+    key: getNoteKey(note),
     kind: 'etcd',
     gravity: 'calm',
-    nodes: entryNodes(note.machine),
+    nodes: toEntryNodes(note.machine),
     text: 'became the etcd leader',
     log: { id: 'etcd', at: note.at, isBeforeBoot: false },
     series: {
       name: 'leader',
-      withinMs: recoveryMs,
+      withinMs: recoveryGraceMs,
       text: (count) => `the etcd leader changed ${count} times`,
     },
   }));
@@ -195,70 +202,74 @@ const leaderDrafts = (notes: readonly TimelineNote[], { spans }: TimelineContext
 const createTimelineContext = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
   now,
   changes,
-  spans: watchedSpans(filterNotesByKind(notes, 'watch')),
+  spans: mergeWatchedSpans(filterNotesByKind(notes, 'watch')),
 });
 
 /** Maps each address to the boots that followed an unexpected stop or a Talos failure, oldest first. */
-export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
+export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
   const context = createTimelineContext(input);
-  const { of } = notesByMachine(input.notes, input.nodes);
+  const { of } = groupNotesByMachine(input.notes, input.nodes);
   const findBoots = (node: NodeRecord): readonly KnownBoot[] =>
-    findAbsences({ machine: notedMachine(node), notes: of(node) }, context).flatMap((one) =>
-      one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlanned(one)) ? [one.boot] : [],
+    findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context).flatMap((one) =>
+      one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlannedAbsence(one)) ? [one.boot] : [],
     );
   return new Map(input.nodes.map((node) => [node.address, findBoots(node)]));
 }
 
 /** Returns one entry for each incident or change of the last 30 days, oldest first. */
-export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] {
+export function buildTimelineEntries(input: TimelineInput): readonly TimelineEntry[] {
   const { notes, nodes, changes, now } = input;
   const context = createTimelineContext(input);
-  const machines = notesByMachine(notes, nodes).all;
+  const machines = groupNotesByMachine(notes, nodes).all;
   const absences = machines.flatMap((machine) => findAbsences(machine, context));
-  const ofAll = (what: Lesser) => machines.flatMap((machine) => spellDrafts(what, machine, context));
-  const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
-  const isOwnPart = (part: EntryDraft, whole: EntryDraft) =>
-    isOnIncidentNode(part, whole) && isDuring(part, whole, now);
+  const draftForMachines = (what: ProblemPeriodKind) =>
+    machines.flatMap((machine) => draftPeriodEntries(what, machine, context));
+  const draftForCluster = (what: ProblemPeriodKind) => draftPeriodEntries(what, { machine: null, notes }, context);
+  const isOwnPart = (part: EntryDraft, incident: EntryDraft) =>
+    isOnIncidentNode(part, incident) && isDuringIncident(part, incident, now);
   // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
   const covered = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
-  const commands = commandDrafts(
+  const commands = draftCommandEntries(
     changes.filter((one) => !covered.has(one)),
     machines.map(({ machine }) => machine),
   );
 
-  const away = absences.flatMap((one) => absenceDraft(one, context) ?? []).sort((a, b) => a.at - b.at);
-  const [withOwn, unexplained] = absorb(
+  const away = absences.flatMap((one) => draftAbsenceEntry(one, context) ?? []).sort((a, b) => a.at - b.at);
+  const [withOwn, unexplained] = foldIntoIncidents(
     away,
-    [...ofAll('service'), ...ofAll('member'), ...ofAll('problem')],
+    [...draftForMachines('service'), ...draftForMachines('member'), ...draftForMachines('problem')],
     // Problems that a boot explains are never noted, so one that starts after the absence is a new incident.
-    (part, whole) =>
-      isOwnPart(part, whole) &&
-      !isLaterFailure(part, whole, now) &&
-      (part.kind !== 'problem' || part.at <= getEntryEnd(whole, now)),
+    (part, incident) =>
+      isOwnPart(part, incident) &&
+      !isLaterFailure(part, incident, now) &&
+      (part.kind !== 'problem' || part.at <= getEntryEnd(incident, now)),
   );
-  const [ordered, left] = absorb(commands, unexplained, isOwnPart);
-  const [services, members] = absorb(
+  const [ordered, left] = foldIntoIncidents(commands, unexplained, isOwnPart);
+  const [services, members] = foldIntoIncidents(
     left.filter(({ kind }) => kind === 'service'),
     left.filter(({ kind }) => kind === 'etcd'),
     isOwnPart,
   );
-  const [quorums, lone] = absorb(ofCluster('quorum'), members, (part, whole) => isDuring(part, whole, now));
-  const [incidents, others] = absorb(
+  const [quorums, lone] = foldIntoIncidents(draftForCluster('quorum'), members, (part, incident) =>
+    isDuringIncident(part, incident, now),
+  );
+  const [incidents, others] = foldIntoIncidents(
     [...withOwn, ...quorums],
-    [...leaderDrafts(notes, context), ...ofCluster('unreachable')],
-    (part, whole) => (part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtIncidentEdge(part, whole, now)),
+    [...draftLeaderEntries(notes, context), ...draftForCluster('unreachable')],
+    (part, incident) =>
+      part.kind === 'outage' ? isOutageExplainedBy(part, incident, now) : isAtIncidentEdge(part, incident, now),
   );
 
-  return joinSeries([
+  return mergeDraftSeries([
     ...joinBootLoops(incidents),
     ...others,
     ...ordered,
     ...services,
     ...left.filter(({ kind }) => kind === 'problem'),
-    ...ofCluster('problem'),
+    ...draftForCluster('problem'),
     ...lone,
-    ...machines.flatMap((machine) => machineDrafts(machine, context)),
-    ...memberDrafts(notes, context),
-    ...unwatchedEntries(context),
-  ]).filter((entry) => now - getEntryEnd(entry, now) < timelineMs);
+    ...machines.flatMap((machine) => draftMachineEntries(machine, context)),
+    ...draftEtcdMemberEntries(notes, context),
+    ...draftUnwatchedEntries(context),
+  ]).filter((entry) => now - getEntryEnd(entry, now) < maxTimelineAgeMs);
 }

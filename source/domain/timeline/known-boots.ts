@@ -11,11 +11,11 @@ export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
 }
 
 /** The times in two readings of the same log differ by at most this much. */
-const sameLineMs = 3000;
+const logTimeToleranceMs = 3000;
 /** Talos sets the boot marker at most this long after the kernel has started. */
-const markerMs = 120_000;
+const maxBootMarkerDelayMs = 120_000;
 
-function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
+function listLoggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
   const all = filterNotesByKind(notes, 'log')
     .flatMap(({ boots }) => boots)
     .flatMap(({ startedAt, ...boot }) =>
@@ -25,7 +25,7 @@ function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
   const boots: KnownBoot[] = [];
   for (const boot of all) {
     const last = boots.at(-1);
-    if (!last || boot.at - last.at > sameLineMs) boots.push(boot);
+    if (!last || boot.at - last.at > logTimeToleranceMs) boots.push(boot);
     // In a later reading, the previous boot may have been lost to log rotation.
     else if (last.cause === 'unknown' && boot.cause !== 'unknown') boots[boots.length - 1] = boot;
   }
@@ -33,18 +33,18 @@ function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
 }
 
 /** Takes the notes of one machine and returns its boots, oldest first. */
-export function knownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[] {
-  const boots = loggedBoots(notes);
+export function listKnownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[] {
+  const boots = listLoggedBoots(notes);
   const logs = filterNotesByKind(notes, 'log');
   const resets = filterNotesByKind(notes, 'reset');
   for (const { at, marker, version } of filterNotesByKind(notes, 'boot')) {
     const free = boots.filter((boot) => boot.version === null);
     const [near] = free
-      .filter((boot) => Math.abs(boot.at - at) < markerMs)
+      .filter((boot) => Math.abs(boot.at - at) < maxBootMarkerDelayMs)
       .sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
     // A wrong clock at boot skews the marker, but a log that was read during a boot always ends with that boot.
     const started = logs.find((log) => log.marker === marker)?.boots.at(-1)?.startedAt ?? Number.NaN;
-    const logged = near ?? free.find((boot) => Math.abs(boot.at - started) <= sameLineMs);
+    const logged = near ?? free.find((boot) => Math.abs(boot.at - started) <= logTimeToleranceMs);
     const hardware = resets.find((reset) => reset.at === at)?.hardware ?? null;
     if (logged) boots[boots.indexOf(logged)] = { ...logged, version };
     else

@@ -3,26 +3,26 @@ import { type NodeRecord, nodeName } from '../node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Identifies a machine as it was known when a note was made. */
-export interface NotedMachine {
+export interface MachineSnapshot {
   /** This is the node ID, or null if it was unknown. */
   readonly id: string | null;
   readonly name: string;
   readonly address: string;
 }
 
-export const notedMachine = (node: NodeRecord): NotedMachine => ({
+export const toMachineSnapshot = (node: NodeRecord): MachineSnapshot => ({
   id: getNodeIdentity(node),
   name: nodeName(node),
   address: node.address,
 });
 
-export const machineKey = (machine: NotedMachine | null): string => machine?.id ?? machine?.address ?? '';
+export const getMachineKey = (machine: MachineSnapshot | null): string => machine?.id ?? machine?.address ?? '';
 
 /**
  * These conditions can last for a period. `leaving` means that the machine reports going down, and `member` that its
  * etcd member is unhealthy. `quorum` and `unreachable` concern the whole cluster. `problem` covers anything else.
  */
-export const spellKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable', 'problem'] as const;
+export const periodKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable', 'problem'] as const;
 
 /** A note stores only what was observed or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =
@@ -36,8 +36,8 @@ export type TimelineNote =
   /** A condition lasted from `at` to `until`. */
   | {
       readonly kind: 'spell';
-      readonly machine: NotedMachine | null;
-      readonly what: (typeof spellKinds)[number];
+      readonly machine: MachineSnapshot | null;
+      readonly what: (typeof periodKinds)[number];
       /** This is the service ID, the stage of a machine that is going down, or the problem key. Otherwise it is empty. */
       readonly subject: string;
       /** This is the error text that users see. */
@@ -51,7 +51,7 @@ export type TimelineNote =
   /** The machine ran this Talos version in the boot that started at `at`. `marker` is unique among its boots. */
   | {
       readonly kind: 'boot';
-      readonly machine: NotedMachine;
+      readonly machine: MachineSnapshot;
       readonly at: number;
       readonly marker: string;
       readonly version: string;
@@ -59,24 +59,24 @@ export type TimelineNote =
   /** The machine's kernel log showed these boots when it was read at `at`, during the boot with this marker. */
   | {
       readonly kind: 'log';
-      readonly machine: NotedMachine;
+      readonly machine: MachineSnapshot;
       readonly at: number;
       readonly marker: string;
       readonly boots: readonly Omit<PastBoot, 'memoryKills'>[];
     }
   /** `dmesg` gave this reset reason for the boot that started at `at`. */
-  | { readonly kind: 'reset'; readonly machine: NotedMachine; readonly at: number; readonly hardware: string }
+  | { readonly kind: 'reset'; readonly machine: MachineSnapshot; readonly at: number; readonly hardware: string }
   /** The machine's kubelet was first observed with this version at `at`. */
   | {
       readonly kind: 'kubelet';
-      readonly machine: NotedMachine;
+      readonly machine: MachineSnapshot;
       readonly at: number;
       readonly version: string;
     }
   /** The machine received a new configuration. */
-  | { readonly kind: 'configured'; readonly machine: NotedMachine; readonly at: number }
+  | { readonly kind: 'configured'; readonly machine: MachineSnapshot; readonly at: number }
   /** The machine was first observed as the etcd leader at `at`. */
-  | { readonly kind: 'leader'; readonly machine: NotedMachine; readonly at: number }
+  | { readonly kind: 'leader'; readonly machine: MachineSnapshot; readonly at: number }
   /** This set of etcd members was first observed at `at`. */
   | {
       readonly kind: 'members';
@@ -84,7 +84,7 @@ export type TimelineNote =
       readonly members: readonly { readonly id: string; readonly name: string }[];
     }
   /** `pod` is NAMESPACE/NAME, or null if it is unknown. */
-  | ({ readonly kind: 'kill'; readonly machine: NotedMachine; readonly pod: string | null } & MemoryKill);
+  | ({ readonly kind: 'kill'; readonly machine: MachineSnapshot; readonly pod: string | null } & MemoryKill);
 
 export type NoteOfKind<K extends TimelineNote['kind']> = Extract<TimelineNote, { readonly kind: K }>;
 
@@ -97,24 +97,24 @@ export const filterNotesByKind = <K extends TimelineNote['kind']>(notes: readonl
  */
 export const withoutPartialWatches = (
   notes: readonly TimelineNote[],
-  wanted?: readonly string[],
+  addresses?: readonly string[],
 ): readonly TimelineNote[] =>
-  notes.filter((note) => note.kind !== 'watch' || !note.only || wanted?.every((one) => note.only?.includes(one)));
+  notes.filter((note) => note.kind !== 'watch' || !note.only || addresses?.every((one) => note.only?.includes(one)));
 
-export const timelineMs = 30 * 24 * 60 * 60_000;
+export const maxTimelineAgeMs = 30 * 24 * 60 * 60_000;
 
 export const getNoteEndTime = (note: TimelineNote): number => ('until' in note ? note.until : note.at);
 
 /** Notes with the same key are about the same thing, and the newer one replaces the older one. */
-export function noteKey(note: TimelineNote): string {
-  const machine = 'machine' in note ? machineKey(note.machine) : '';
+export function getNoteKey(note: TimelineNote): string {
+  const machine = 'machine' in note ? getMachineKey(note.machine) : '';
   const subject = note.kind === 'spell' ? `${note.what} ${note.subject}` : '';
   return [note.kind, machine, subject, 'marker' in note ? note.marker : note.at].join(' ');
 }
 
 export interface MachineNotes {
   /** This is the most recently known identity of the machine. */
-  readonly machine: NotedMachine;
+  readonly machine: MachineSnapshot;
   readonly notes: readonly TimelineNote[];
 }
 
@@ -122,17 +122,17 @@ export interface MachineNotes {
  * Groups notes by `getMachineKey`. A machine that did not respond may have been noted without its ID, and is then
  * assumed to be the last machine with that address.
  */
-export function notesByMachine(
+export function groupNotesByMachine(
   notes: readonly TimelineNote[],
   nodes: readonly NodeRecord[],
 ): { readonly all: readonly MachineNotes[]; readonly of: (node: NodeRecord) => readonly TimelineNote[] } {
   const own = notes
     .flatMap((note) => ('machine' in note && note.machine ? [{ note, machine: note.machine }] : []))
     .sort((a, b) => a.note.at - b.note.at);
-  const machines = [...own.map(({ machine }) => machine), ...nodes.map(notedMachine)];
+  const machines = [...own.map(({ machine }) => machine), ...nodes.map(toMachineSnapshot)];
   const ids = new Map(machines.flatMap(({ id, address }) => (id === null ? [] : [[address, id] as const])));
-  const getKey = ({ id, address }: NotedMachine): string => id ?? ids.get(address) ?? address;
-  const latest = new Map<string, NotedMachine>();
+  const getKey = ({ id, address }: MachineSnapshot): string => id ?? ids.get(address) ?? address;
+  const latest = new Map<string, MachineSnapshot>();
   for (const machine of machines) {
     const key = getKey(machine);
     const name = machine.name === machine.address ? (latest.get(key)?.name ?? machine.name) : machine.name;
@@ -142,6 +142,6 @@ export function notesByMachine(
   const notesAt = (key: string) => (groups.get(key) ?? []).map(({ note }) => note);
   return {
     all: [...latest].map(([key, machine]) => ({ machine, notes: notesAt(key) })),
-    of: (node) => notesAt(getKey(notedMachine(node))),
+    of: (node) => notesAt(getKey(toMachineSnapshot(node))),
   };
 }

@@ -1,8 +1,8 @@
 import { formatLastEvent, hasServiceFailed } from '../health.ts';
-import { lastValue } from '../loaded.ts';
+import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import { sameKillMs } from './change-entries.ts';
-import { filterNotesByKind, type NoteOfKind, type TimelineNote, timelineMs } from './notes.ts';
+import { duplicateKillWindowMs } from './change-entries.ts';
+import { filterNotesByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Describes a machine whose own records are being read for the timeline. */
@@ -15,105 +15,110 @@ export interface MachineHistoryContext {
 }
 
 /** For this long after a boot, a machine is still reading its configuration and starting its services. */
-const startMs = 120_000;
+const startupDurationMs = 120_000;
 
 /** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
 const maxRecordsPerLog = 200;
 
-const byOurClock = ({ node }: MachineHistoryContext, at: number): number => at - node.clockDifferenceMs;
+const toLocalClock = ({ node }: MachineHistoryContext, at: number): number => at - node.clockDifferenceMs;
 
-export function logNote(context: MachineHistoryContext, boots: readonly PastBoot[]): NoteOfKind<'log'> {
+export function createLogNote(context: MachineHistoryContext, boots: readonly PastBoot[]): NoteOfKind<'log'> {
   const { boot, now } = context;
-  const ours = (at: number | null) => (at === null ? null : byOurClock(context, at));
-  const kept = boots
+  const toLocal = (at: number | null) => (at === null ? null : toLocalClock(context, at));
+  const recent = boots
     .map(({ startedAt, previousEndedAt, cause, detail, hardware }) => ({
-      startedAt: ours(startedAt),
-      previousEndedAt: ours(previousEndedAt),
+      startedAt: toLocal(startedAt),
+      previousEndedAt: toLocal(previousEndedAt),
       cause,
       detail,
       hardware,
     }))
-    .filter(({ startedAt }, index) => index === boots.length - 1 || now - (startedAt ?? 0) < timelineMs);
+    .filter(({ startedAt }, index) => index === boots.length - 1 || now - (startedAt ?? 0) < maxTimelineAgeMs);
   return {
     kind: 'log',
     machine: boot.machine,
     at: now,
     marker: boot.marker,
-    boots: kept.slice(-maxRecordsPerLog),
+    boots: recent.slice(-maxRecordsPerLog),
   };
 }
 
 /** Returns notes for the kills that are not recorded yet. Pod names are not filled in. */
-export function newKills(context: MachineHistoryContext, kills: readonly MemoryKill[]): readonly NoteOfKind<'kill'>[] {
+export function findNewMemoryKills(
+  context: MachineHistoryContext,
+  kills: readonly MemoryKill[],
+): readonly NoteOfKind<'kill'>[] {
   const noted = filterNotesByKind(context.notes, 'kill');
   const machine = context.boot.machine;
   return kills
     .slice(-maxRecordsPerLog)
     .map(
       ({ at, podUid, process }) =>
-        ({ kind: 'kill', machine, at: byOurClock(context, at), podUid, process, pod: null }) as const,
+        ({ kind: 'kill', machine, at: toLocalClock(context, at), podUid, process, pod: null }) as const,
     )
-    .filter(({ at }) => context.now - at < timelineMs)
-    .filter(({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= sameKillMs && one.podUid === podUid));
+    .filter(({ at }) => context.now - at < maxTimelineAgeMs)
+    .filter(
+      ({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= duplicateKillWindowMs && one.podUid === podUid),
+    );
 }
 
 /**
  * Returns NAMESPACE/NAME, or null if the pod is gone.
  * @param directories - the entries of /var/log/pods, which the kubelet names NAMESPACE_NAME_UID
  */
-export function podNameIn(directories: readonly string[], uid: string | null): string | null {
+export function findPodNameByUid(directories: readonly string[], uid: string | null): string | null {
   const [namespace, name] =
     directories.map((one) => one.split('_')).find((parts) => uid !== null && parts[2] === uid) ?? [];
   return namespace === undefined ? null : `${namespace}/${name}`;
 }
 
 /** @param changedAt - when the machine config was last changed, by the machine's clock */
-export function newConfiguration(context: MachineHistoryContext, changedAt: number | null): readonly TimelineNote[] {
+export function findNewConfigChange(context: MachineHistoryContext, changedAt: number | null): readonly TimelineNote[] {
   if (changedAt === null) return [];
   const { boot, notes, now } = context;
-  const at = byOurClock(context, changedAt);
-  const isOld = at - boot.at < startMs || now - at > timelineMs;
+  const at = toLocalClock(context, changedAt);
+  const isOld = at - boot.at < startupDurationMs || now - at > maxTimelineAgeMs;
   const isNoted = filterNotesByKind(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
 /** Returns the services whose state changed both after startup and after `since`. */
-export const changedServices = ({ node, boot }: MachineHistoryContext, since: number): readonly string[] =>
-  (lastValue(node.facts.services) ?? [])
-    .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startMs))
+export const listChangedServices = ({ node, boot }: MachineHistoryContext, since: number): readonly string[] =>
+  (getLastValue(node.facts.services) ?? [])
+    .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startupDurationMs))
     .map(({ id }) => id);
 
-interface PastEvent {
+interface PastServiceEvent {
   readonly state: string;
   readonly message: string;
   readonly at: number | null;
 }
 
 /** Returns the failures that have ended and are not noted yet. `events` must be sorted newest first. */
-export function pastFailures(
+export function findPastServiceFailures(
   { boot, notes }: MachineHistoryContext,
   id: string,
-  events: readonly PastEvent[],
+  events: readonly PastServiceEvent[],
 ): readonly TimelineNote[] {
   const noted = filterNotesByKind(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
-  const spells: NoteOfKind<'spell'>[] = [];
+  const periods: NoteOfKind<'spell'>[] = [];
   let failed: { readonly at: number; readonly reason: string } | null = null;
   for (const event of events.toReversed()) {
     if (event.at === null) continue;
     if (hasServiceFailed(event)) failed ??= { at: event.at, reason: formatLastEvent(event) };
     else if (failed && event.state === 'Running') {
       const observed = { sawStart: true, sawEnd: true, until: event.at };
-      spells.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...observed });
+      periods.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...observed });
       failed = null;
     }
   }
   // A failure that outlasted the live view ended with the next passed health check.
   for (const open of noted.filter(({ sawEnd, until }) => !sawEnd && until >= boot.at)) {
     const end = events.findLast(({ message, at }) => message === 'Health check successful' && (at ?? 0) > open.until);
-    if (end?.at) spells.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });
+    if (end?.at) periods.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });
   }
   // The times of events are only accurate to a few seconds.
   const isNoted = ({ at, until }: NoteOfKind<'spell'>) =>
     noted.some((one) => one.sawEnd && one.at - 5000 <= at && until <= one.until + 5000);
-  return spells.filter((spell) => !isNoted(spell));
+  return periods.filter((period) => !isNoted(period));
 }

@@ -26,7 +26,7 @@ export interface PastBoot {
   readonly memoryKills: readonly MemoryKill[];
 }
 
-export type TimelineKind =
+export type TimelineEntryKind =
   | 'outage'
   | 'boot'
   | 'service'
@@ -42,7 +42,7 @@ export type TimelineKind =
 export interface TimelineEntry {
   /** The key is unique, and stable from one reading to the next. */
   readonly key: string;
-  readonly kind: TimelineKind;
+  readonly kind: TimelineEntryKind;
   /** `calm` means that the event was planned or harmless. */
   readonly gravity: 'bad' | 'warning' | 'calm';
   readonly at: number;

@@ -1,18 +1,18 @@
-import type { Manifests } from '../apply/change.ts';
-import type { ValueChange } from '../apply/differences.ts';
-import type { ConfigurationDocument, Difference } from '../drift/difference.ts';
-import { valueAt } from '../drift/facts-of.ts';
-import { listChangedFields, versionIn } from '../drift/meaning.ts';
+import type { ManifestsCommandResult } from '../apply/change.ts';
+import type { DocumentValueChange } from '../apply/differences.ts';
+import type { ConfigDifference, ConfigurationDocument } from '../drift/difference.ts';
+import { getDocumentValue } from '../drift/facts-of.ts';
+import { extractVersion, listChangedFields } from '../drift/meaning.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
-import { getMinorVersion, isVersion, minorAfter, minorDistance } from '../minors.ts';
-import type { Role } from '../node.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../minors.ts';
+import type { NodeRole } from '../node.ts';
 import { findLatestKubernetesPatch, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
-import { listed } from '../words.ts';
+import { formatNameList } from '../words.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts, listUnreadyPodNames } from './pods.ts';
 
-export const partNames: Readonly<Record<KubernetesPart, string>> = {
+export const kubernetesPartLabels: Readonly<Record<KubernetesPart, string>> = {
   'kube-apiserver': 'API server',
   'kube-controller-manager': 'controller manager',
   'kube-scheduler': 'scheduler',
@@ -35,10 +35,10 @@ export interface KubernetesUpgrade {
   readonly way?: { readonly to: string; readonly next: readonly string[] } | undefined;
 }
 
-export const isDrainedFor = (step: KubernetesUpgrade | null | undefined): boolean =>
+export const shouldDrainForStep = (step: KubernetesUpgrade | null | undefined): boolean =>
   step?.drain === true && step.part === 'kubelet';
 
-interface ImagePlace {
+interface ImageLocation {
   /** From Talos 1.14 on, this kind of document holds the image, if the configuration uses such documents. */
   readonly kind: string;
   /** This is the path of the image in the main document. */
@@ -47,7 +47,7 @@ interface ImagePlace {
   readonly standard: string;
 }
 
-const places: Readonly<Record<KubernetesPart | 'kube-proxy', ImagePlace>> = {
+const imageLocationByPart: Readonly<Record<KubernetesPart | 'kube-proxy', ImageLocation>> = {
   'kube-apiserver': {
     kind: 'KubeAPIServerConfig',
     path: ['cluster', 'apiServer', 'image'],
@@ -75,60 +75,63 @@ const places: Readonly<Record<KubernetesPart | 'kube-proxy', ImagePlace>> = {
   },
 };
 
-type Documents = readonly ConfigurationDocument[];
+type ConfigDocuments = readonly ConfigurationDocument[];
 
-function placeIn(documents: Documents, { kind, path }: ImagePlace): Omit<ValueChange, 'value'> {
+function resolveImageLocation(
+  documents: ConfigDocuments,
+  { kind, path }: ImageLocation,
+): Omit<DocumentValueChange, 'value'> {
   return documents.some((one) => one.kind === kind)
     ? { kind, name: null, path: ['image'] }
     : { kind: 'v1alpha1', name: null, path };
 }
 
-function imageAt(documents: Documents, place: ImagePlace): string | null {
-  const { kind, path } = placeIn(documents, place);
-  const image = valueAt(documents, kind, ...path);
+function getImageAtLocation(documents: ConfigDocuments, location: ImageLocation): string | null {
+  const { kind, path } = resolveImageLocation(documents, location);
+  const image = getDocumentValue(documents, kind, ...path);
   return typeof image === 'string' && image !== '' ? image : null;
 }
 
 /** Returns null if the configuration names no image for the part, in which case Talos runs its default. */
-export const imageIn = (documents: Documents, part: keyof typeof places): string | null =>
-  imageAt(documents, places[part]);
+export const getConfiguredImage = (documents: ConfigDocuments, part: keyof typeof imageLocationByPart): string | null =>
+  getImageAtLocation(documents, imageLocationByPart[part]);
 
 /** Returns where the configuration has, or would have, each Kubernetes image. */
-export const imagePlacesIn = (documents: Documents) =>
+export const listImageLocations = (documents: ConfigDocuments) =>
   ([...kubernetesParts, 'kube-proxy'] as const).map((part) => ({
     part,
-    ...placeIn(documents, places[part]),
+    ...resolveImageLocation(documents, imageLocationByPart[part]),
   }));
 
-interface Refused {
+interface UpgradeBlocker {
   readonly reason: string;
   readonly remedy: string | null;
 }
 
 /** A kubelet tag may have a variant after its version, e.g. "v1.36.1-fat". */
-const versionedTag = /^(v?\d+\.\d+\.\d+)(-(?:fat|slim))?$/;
+const versionTagPattern = /^(v?\d+\.\d+\.\d+)(-(?:fat|slim))?$/;
 
-export const withoutVariant = (tag: string): string => versionedTag.exec(tag)?.[1] ?? tag;
+export const withoutTagVariant = (tag: string): string => versionTagPattern.exec(tag)?.[1] ?? tag;
 
 /** Returns null if the part can move to the version. A patch downgrade is allowed, to undo a bad patch. */
-export function findVersionJumpBlocker(version: string, part: KubernetesPart, to: string): Refused | null {
+export function findVersionJumpBlocker(version: string, part: KubernetesPart, to: string): UpgradeBlocker | null {
   const minor = getMinorVersion(version) ?? '';
-  const distance = minorDistance(minor, getMinorVersion(to) ?? '');
+  const distance = getMinorDistance(minor, getMinorVersion(to) ?? '');
   if (distance < 0) {
     const remedy = `choose a version of Kubernetes ${minor} or newer: it cannot go back to an older minor`;
     return { reason: `${part} is newer than ${to}: ${version}`, remedy };
   }
   if (distance <= 1) return null;
-  const next = minorAfter(minor);
+  const next = getNextMinor(minor);
   const remedy = `upgrade Kubernetes to ${next} first: --to ${next}`;
   return { reason: `${part} has ${version}, and Kubernetes cannot skip a minor version`, remedy };
 }
 
 /** Changes the version of the image, and keeps its registry and variant. */
-function newImage(old: string, part: KubernetesPart, to: string): string | Refused {
+function retagImage(old: string, part: KubernetesPart, to: string): string | UpgradeBlocker {
   const reference = parseImage(old);
-  const [, version = '', variant = ''] = versionedTag.exec(reference?.tag ?? '') ?? [];
-  if (!reference || !isVersion(version) || reference.digest !== null) {
+  const [, version = '', variant = ''] = versionTagPattern.exec(reference?.tag ?? '') ?? [];
+  if (!reference || !isFullVersion(version) || reference.digest !== null) {
     const what = reference?.digest ? 'is pinned to a digest' : 'has no version as its tag';
     return { reason: `the image of ${part} ${what}: ${old}`, remedy: 'change that image by hand first' };
   }
@@ -136,31 +139,31 @@ function newImage(old: string, part: KubernetesPart, to: string): string | Refus
 }
 
 /** Falls back to Talos' default image, which is about as new as the kubelet. Returns null if it is unknown. */
-function presentImage(documents: Documents, part: KubernetesPart, running: string | null): string | null {
-  const version = parseImage(imageIn(documents, 'kubelet') ?? '')?.tag ?? running;
-  const standard = version && `${places[part].standard}:${withoutVariant(version)}`;
-  return imageIn(documents, part) ?? standard;
+function getEffectiveImage(documents: ConfigDocuments, part: KubernetesPart, running: string | null): string | null {
+  const version = parseImage(getConfiguredImage(documents, 'kubelet') ?? '')?.tag ?? running;
+  const defaultImage = version && `${imageLocationByPart[part].standard}:${withoutTagVariant(version)}`;
+  return getConfiguredImage(documents, part) ?? defaultImage;
 }
 
 /**
  * Returns the changes that the upgrade makes to a node's configuration, or a blocker.
  * @param running - the node's kubelet version, used if the configuration does not name one
  */
-export function imageChanges(
-  documents: Documents,
-  role: Role | null,
+export function planImageChanges(
+  documents: ConfigDocuments,
+  role: NodeRole | null,
   { to, part }: KubernetesUpgrade,
   running: string | null = null,
-): readonly ValueChange[] | Refused {
-  const changes: ValueChange[] = [];
+): readonly DocumentValueChange[] | UpgradeBlocker {
+  const changes: DocumentValueChange[] = [];
   for (const one of kubernetesParts) {
     const isHere = one === 'kubelet' || role === 'controlplane';
     if (!isHere || (part !== undefined && part !== one)) continue;
-    const old = presentImage(documents, one, running);
+    const old = getEffectiveImage(documents, one, running);
     if (old === null) return { reason: `the version of ${one} is unknown`, remedy: null };
-    const value = newImage(old, one, to);
+    const value = retagImage(old, one, to);
     if (typeof value !== 'string') return value;
-    if (value !== old) changes.push({ ...placeIn(documents, places[one]), value });
+    if (value !== old) changes.push({ ...resolveImageLocation(documents, imageLocationByPart[one]), value });
   }
   return changes;
 }
@@ -169,59 +172,59 @@ export function imageChanges(
  * Returns the configured version, or null if the control plane parts have different versions or none.
  * @param running - the node's kubelet version, used if the configuration does not name one
  */
-export function controlPlaneVersion(documents: Documents, running: string | null): string | null {
+export function getControlPlaneVersion(documents: ConfigDocuments, running: string | null): string | null {
   const parts = kubernetesParts.filter((part) => part !== 'kubelet');
-  const images = parts.map((part) => parseImage(presentImage(documents, part, running) ?? ''));
-  const [version, ...others] = new Set(images.map((image) => withoutVariant(image?.tag ?? '')));
+  const images = parts.map((part) => parseImage(getEffectiveImage(documents, part, running) ?? ''));
+  const [version, ...others] = new Set(images.map((image) => withoutTagVariant(image?.tag ?? '')));
   return version && others.length === 0 ? version : null;
 }
 
-const flags = {
-  '--apiserver-image': places['kube-apiserver'],
-  '--controller-manager-image': places['kube-controller-manager'],
-  '--scheduler-image': places['kube-scheduler'],
-  '--proxy-image': places['kube-proxy'],
+const imageLocationByFlag = {
+  '--apiserver-image': imageLocationByPart['kube-apiserver'],
+  '--controller-manager-image': imageLocationByPart['kube-controller-manager'],
+  '--scheduler-image': imageLocationByPart['kube-scheduler'],
+  '--proxy-image': imageLocationByPart['kube-proxy'],
 } as const;
 
 /** talosctl resets each image to its own default unless a flag names another, and it cannot keep a digest. */
-export function manifestsAfter(documents: Documents, to: string): Manifests {
+export function buildManifestsUpdate(documents: ConfigDocuments, to: string): ManifestsCommandResult {
   const version = to.replace(/^v/, '');
   // Without `--from`, talosctl uses the lowest version of all pods, and kube-proxy may be several minors behind.
   const versions = ['--from', version, '--to', version];
   const command = ['upgrade-k8s', ...versions, '--upgrade-kubelet=false', '--pre-pull-images=false'];
-  for (const [flag, place] of Object.entries(flags)) {
-    const image = imageAt(documents, place);
+  for (const [flag, location] of Object.entries(imageLocationByFlag)) {
+    const image = getImageAtLocation(documents, location);
     const reference = image === null ? null : parseImage(image);
     if (reference?.digest) return { problem: `talosctl would replace ${image}, which is pinned to a digest` };
     const name = reference && formatImage({ ...reference, tag: null });
-    if (name !== null && name !== place.standard) command.push(flag, name);
+    if (name !== null && name !== location.standard) command.push(flag, name);
   }
   return { command: [...command, '--with-docs=false', '--with-examples=false'] };
 }
 
 /** Returns the parts whose image the differences change, in upgrade order. */
-export function partsIn(differences: readonly Difference[]): readonly KubernetesPart[] {
+export function findChangedKubernetesParts(differences: readonly ConfigDifference[]): readonly KubernetesPart[] {
   const changed = differences.flatMap(listChangedFields);
   return kubernetesParts.filter((part) => {
-    const { kind, path } = places[part];
+    const { kind, path } = imageLocationByPart[part];
     return changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`);
   });
 }
 
 /** Checks whether the folder's value adds, removes or retags the image of a Kubernetes component. */
-export function changesKubernetes(difference: Difference): boolean {
+export function canChangeKubernetesVersion(difference: ConfigDifference): boolean {
   const { folder, node } = difference;
-  if (typeof folder === 'string' && versionIn(folder) === versionIn(node)) return false;
+  if (typeof folder === 'string' && extractVersion(folder) === extractVersion(node)) return false;
   const changed = listChangedFields(difference);
-  return Object.values(places).some(
+  return Object.values(imageLocationByPart).some(
     ({ kind, path }) => changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`),
   );
 }
 
-export const goesBack = (differences: readonly Difference[]): boolean =>
+export const isKubernetesDowngrade = (differences: readonly ConfigDifference[]): boolean =>
   differences.some((difference) => {
-    const [now, then] = [versionIn(difference.node), versionIn(difference.folder)];
-    const isImage = partsIn([difference]).length > 0 && isVersion(now) && isVersion(then);
+    const [now, then] = [extractVersion(difference.node), extractVersion(difference.folder)];
+    const isImage = findChangedKubernetesParts([difference]).length > 0 && isFullVersion(now) && isFullVersion(then);
     return isImage && compareVersions(now, then) > 0;
   });
 
@@ -230,14 +233,14 @@ export const goesBack = (differences: readonly Difference[]): boolean =>
  * @param typed - a version or a minor; null selects the newest patch of the running minor
  * @param running - the version of each node, or null if unknown
  */
-export function kubernetesTarget(
+export function resolveKubernetesTarget(
   typed: string | null,
   running: readonly (string | null)[],
   releases: ReleaseTable,
 ): { readonly to: string } | { readonly problem: string } {
   const bare = typed?.replace(/^v/, '') ?? null;
-  if (bare !== null && isVersion(bare)) return { to: `v${bare}` };
-  const known = running.flatMap((one) => (one !== null && isVersion(one) ? [withoutVariant(one)] : []));
+  if (bare !== null && isFullVersion(bare)) return { to: `v${bare}` };
+  const known = running.flatMap((one) => (one !== null && isFullVersion(one) ? [withoutTagVariant(one)] : []));
   const newest = known.sort(compareVersions).at(-1);
   const minor = bare ?? getMinorVersion(newest ?? '');
   if (minor === null) return { problem: 'no node has reported its Kubernetes version' };
@@ -248,11 +251,11 @@ export function kubernetesTarget(
 }
 
 /** A tag may have a variant after its version. */
-export const hasVersion = (image: string, version: string): boolean =>
+export const hasImageVersion = (image: string, version: string): boolean =>
   new RegExp(`:${version.replaceAll('.', '\\.')}(?:-(?:fat|slim))?(?:@|$)`).test(image);
 
 /** A value is undefined if it cannot be read from the node. */
-export interface RunningParts {
+export interface RunningKubernetesParts {
   /** This is empty on a worker. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly kubelet: string | null | undefined;
@@ -262,21 +265,26 @@ export interface RunningParts {
  * Lists what is missing before a part of a node counts as upgraded. The kubelet may still report a pod as ready after
  * its process is gone, so only the image of the running container proves that the status is fresh.
  */
-export function unmetConditions({ to, part }: KubernetesUpgrade, running: RunningParts): readonly string[] {
+export function listUnmetUpgradeConditions(
+  { to, part }: KubernetesUpgrade,
+  running: RunningKubernetesParts,
+): readonly string[] {
   const { pods, kubelet } = running;
   if (pods === undefined) return ['its static pods cannot be read'];
   const unready = listUnreadyPodNames(pods, to);
   const own = pods.find((pod) => part !== undefined && isPodOfPart(pod, part));
   const isNew =
-    part === 'kubelet' ? withoutVariant(kubelet ?? '') === to : own?.images.some((image) => hasVersion(image, to));
+    part === 'kubelet'
+      ? withoutTagVariant(kubelet ?? '') === to
+      : own?.images.some((image) => hasImageVersion(image, to));
   return [
     ...(isNew ? [] : [`${part} does not run ${to} yet`]),
-    ...(unready.length === 0 ? [] : [`not ready: ${listed(unready)}`]),
+    ...(unready.length === 0 ? [] : [`not ready: ${formatNameList(unready)}`]),
   ];
 }
 
 /** These patterns match errors from a node that rejects or cannot pull an image, or from a failed manifest update. */
-const remedies: readonly (readonly [RegExp, string])[] = [
+const errorRemedies: readonly (readonly [RegExp, string])[] = [
   [
     /too old to be used with Talos/,
     'Talos is ahead of Kubernetes here. Go back to the previous Talos (talosctl rollback), and upgrade Kubernetes first',
@@ -299,7 +307,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Appends a remedy, if one is known, to an error message from a node or talosctl. */
-export function withRemedy(message: string): string {
-  const [, remedy] = remedies.find(([pattern]) => pattern.test(message)) ?? [];
+export function withUpgradeRemedy(message: string): string {
+  const [, remedy] = errorRemedies.find(([pattern]) => pattern.test(message)) ?? [];
   return remedy === undefined ? message : `${message}. ${remedy}`;
 }

@@ -12,7 +12,7 @@ export interface ManifestsQuestion {
 }
 
 /** The manifest update talks to the user through this, in plain lines or on a page. It makes no decisions. */
-export interface ManifestsGuide {
+export interface ManifestsPrompter {
   say(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */
   doing(text: string): Promise<void>;
@@ -24,12 +24,12 @@ export interface ManifestsGuide {
  * `not due` means that nothing was printed, because the upgrade is unfinished or changed nothing. `left` means that the
  * user declined, or that the update was skipped for a printed reason.
  */
-export type ManifestsEnd = 'updated' | 'current' | 'not due' | 'left';
+export type ManifestsOutcome = 'updated' | 'current' | 'not due' | 'left';
 
 /** Holds the state of the update for display. */
 export interface ManifestsProgress {
   readonly lines: readonly string[];
   readonly work: { readonly words: string; readonly since: number } | null;
   readonly question: ManifestsQuestion | null;
-  readonly end: ManifestsEnd | null;
+  readonly end: ManifestsOutcome | null;
 }

@@ -1,27 +1,33 @@
 import { talosTuiLine } from '../command-line.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { valueAt } from '../drift/facts-of.ts';
-import type { Pending } from '../drift/node-drift.ts';
+import { getDocumentValue } from '../drift/facts-of.ts';
+import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isFrom, isVersion } from '../minors.ts';
+import { compareMinors, getMinorVersion, isAtLeastMinor, isFullVersion } from '../minors.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
-import { listed } from '../words.ts';
-import { hasVersion, imageIn, manifestsAfter, withoutVariant, withRemedy } from './images.ts';
+import { formatNameList } from '../words.ts';
+import {
+  buildManifestsUpdate,
+  getConfiguredImage,
+  hasImageVersion,
+  withoutTagVariant,
+  withUpgradeRemedy,
+} from './images.ts';
 
 /** Holds the configuration that talosctl would send to a control plane again. */
-export interface ControlPlane {
+export interface ManifestsControlPlane {
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
   /** This is `unknown` before Talos 1.10, which does not report it. */
-  readonly pending: Pending | 'unknown' | null;
+  readonly pending: PendingConfigKind | 'unknown' | null;
   /** This is the image of the running kube-proxy, or null if none runs or it is unknown. */
   readonly proxy: string | null;
 }
 
 export interface ManifestsInput {
-  readonly controlPlanes: readonly ControlPlane[];
+  readonly controlPlanes: readonly ManifestsControlPlane[];
   /** Names the control planes that could not be read. */
   readonly unread: readonly string[];
   /** All control planes run this version, written with a "v". Kubelets may be older, but affect no manifest. */
@@ -40,10 +46,10 @@ export interface ManifestsInput {
 }
 
 /** The keys are the last part of the image name of each add-on whose version Talos chooses. */
-const titles: Readonly<Record<string, string>> = { coredns: 'CoreDNS', flannel: 'Flannel' };
+const addonLabels: Readonly<Record<string, string>> = { coredns: 'CoreDNS', flannel: 'Flannel' };
 
 /** Reads the images of the manifests that Talos applies from the spec of its BootstrapManifestsConfig. */
-export function imagesOfTalos(spec: unknown): readonly string[] {
+export function getBootstrapImages(spec: unknown): readonly string[] {
   const { coreDNSEnabled, coreDNSImage, flannelEnabled, flannelImage } = (spec ?? {}) as Record<string, unknown>;
   const images = [coreDNSEnabled === true && coreDNSImage, flannelEnabled === true && flannelImage];
   return images.filter((image) => typeof image === 'string');
@@ -59,31 +65,34 @@ const parseImageNameAndTag = (image: string) => {
  * @param manifestImages - per control plane; they differ during a Talos upgrade, when no update is due yet
  * @param running - the images of all running containers in kube-system
  */
-export function olderImages(named: readonly (readonly string[])[], running: readonly string[]): readonly string[] {
-  const [images = [], ...others] = named;
+export function listOutdatedImages(
+  manifestImages: readonly (readonly string[])[],
+  running: readonly string[],
+): readonly string[] {
+  const [images = [], ...others] = manifestImages;
   if (others.some((one) => one.join(' ') !== images.join(' '))) return [];
   return images.map(parseImageNameAndTag).flatMap(({ name, tag }) => {
     const [oldest] = running
       .map(parseImageNameAndTag)
-      .filter((one) => one.name === name && isVersion(one.tag))
+      .filter((one) => one.name === name && isFullVersion(one.tag))
       .map((one) => one.tag)
       .toSorted(compareVersions);
-    const isOlder = oldest !== undefined && isVersion(tag) && compareVersions(oldest, tag) < 0;
-    return isOlder ? [`${titles[name] ?? name} ${oldest} → ${tag}`] : [];
+    const isOlder = oldest !== undefined && isFullVersion(tag) && compareVersions(oldest, tag) < 0;
+    return isOlder ? [`${addonLabels[name] ?? name} ${oldest} → ${tag}`] : [];
   });
 }
 
-const runsProxy = (documents: readonly ConfigurationDocument[]): boolean =>
-  valueAt(documents, 'v1alpha1', 'cluster', 'proxy', 'disabled') !== true &&
-  valueAt(documents, 'KubeProxyConfig', 'enabled') !== false;
+const isKubeProxyEnabled = (documents: readonly ConfigurationDocument[]): boolean =>
+  getDocumentValue(documents, 'v1alpha1', 'cluster', 'proxy', 'disabled') !== true &&
+  getDocumentValue(documents, 'KubeProxyConfig', 'enabled') !== false;
 
 /**
  * talosctl first writes the kube-proxy image, even if kube-proxy is disabled, and then updates the manifests. If it
  * fails in between, the old kube-proxy keeps running.
  */
-function isUpdated({ documents, proxy }: ControlPlane, version: string): boolean {
-  const isOld = proxy !== null && runsProxy(documents) && !hasVersion(proxy, version);
-  return hasVersion(imageIn(documents, 'kube-proxy') ?? '', version) && !isOld;
+function isKubeProxyUpdated({ documents, proxy }: ManifestsControlPlane, version: string): boolean {
+  const isOld = proxy !== null && isKubeProxyEnabled(documents) && !hasImageVersion(proxy, version);
+  return hasImageVersion(getConfiguredImage(documents, 'kube-proxy') ?? '', version) && !isOld;
 }
 
 /** talosctl resends each control plane its active configuration, which is unsafe if one is staged or on trial. */
@@ -92,9 +101,11 @@ function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): st
     controlPlanes.filter(({ pending }) => pending === kind).map(({ name }) => name),
   );
   const reasons = [
-    ...(trial?.length ? [`the configuration on trial on ${listed(trial)} would become permanent`] : []),
-    ...(staged?.length ? [`the configuration staged on ${listed(staged)} would be lost`] : []),
-    ...(unread.length > 0 ? [`unknown whether a configuration is staged or on trial on ${listed(unread)}`] : []),
+    ...(trial?.length ? [`the configuration on trial on ${formatNameList(trial)} would become permanent`] : []),
+    ...(staged?.length ? [`the configuration staged on ${formatNameList(staged)} would be lost`] : []),
+    ...(unread.length > 0
+      ? [`unknown whether a configuration is staged or on trial on ${formatNameList(unread)}`]
+      : []),
   ];
   return reasons.length === 0 ? null : reasons.join('; ');
 }
@@ -110,87 +121,93 @@ function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsIn
   return `talosctl ${talosctl} knows Kubernetes up to ${newest}: install a newer one first`;
 }
 
-export const oldManifests = ({ older }: Pick<ManifestsInput, 'older'>): string =>
+export const outdatedManifestsText = ({ older }: Pick<ManifestsInput, 'older'>): string =>
   older.length > 0
-    ? `This Talos has newer manifests than Kubernetes: ${listed(older)}.`
+    ? `This Talos has newer manifests than Kubernetes: ${formatNameList(older)}.`
     : 'The manifests of kube-proxy, CoreDNS and the network may still be those of an older version.';
 
 /**
  * Returns a reminder to update the manifests after a Talos upgrade, if any are outdated.
  * @param kubernetes - the version of each node; the control planes have the newest
  */
-export function manifestsLeft(older: readonly string[], kubernetes: readonly (string | null)[]): readonly string[] {
-  const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutVariant(one)]));
+export function manifestsReminderLines(
+  older: readonly string[],
+  kubernetes: readonly (string | null)[],
+): readonly string[] {
+  const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutTagVariant(one)]));
   const newest = known.toSorted(compareVersions).at(-1);
-  const command = newest === undefined ? talosTuiLine('upgrade-k8s') : commandFor(newest);
+  const command = newest === undefined ? talosTuiLine('upgrade-k8s') : formatUpgradeK8sCommand(newest);
   return older.length === 0
     ? []
-    : [`this Talos has newer manifests (${listed(older)}); to update them, run: ${command}`];
+    : [`this Talos has newer manifests (${formatNameList(older)}); to update them, run: ${command}`];
 }
 
-const noPrune = '--manifests-no-prune';
+const noPruneFlag = '--manifests-no-prune';
 
 /** Since 1.13, talosctl by default deletes objects that are no longer in the manifests. Older ones lack the flag. */
 const withoutPruning = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
-  isFrom('1.13', talosctl ?? talos) === false ? command : [...command, noPrune];
+  isAtLeastMinor('1.13', talosctl ?? talos) === false ? command : [...command, noPruneFlag];
 
 /** The resulting command deletes the objects that are no longer in the manifests. */
 export const withPruning = (command: readonly string[]): readonly string[] =>
-  command.filter((word) => word !== noPrune);
+  command.filter((word) => word !== noPruneFlag);
 
 /** Explains why talosctl may be run now, or what could not be checked. */
-export function whenToUpdate({ controlPlanes }: ManifestsInput): string {
+export function describeUpdateSafety({ controlPlanes }: ManifestsInput): string {
   const unknown = controlPlanes.filter(({ pending }) => pending === 'unknown').map(({ name }) => name);
   return unknown.length === 0
     ? 'Nothing is staged or on trial, so talosctl can update them now.'
-    : `Talos before 1.10 does not report whether a configuration is staged or on trial. Continue only if none is on ${listed(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
+    : `Talos before 1.10 does not report whether a configuration is staged or on trial. Continue only if none is on ${formatNameList(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
 }
 
 /** Returns a safe talosctl command that deletes nothing, lines to print instead, or null if no update is needed. */
-export function manifestsCommand(
+export function planManifestsCommand(
   input: ManifestsInput,
 ): readonly string[] | { readonly instead: readonly string[] } | null {
   const { controlPlanes, version, hasFailed, older } = input;
-  const isDone = !hasFailed && older.length === 0 && controlPlanes.every((node) => isUpdated(node, version));
-  const old = oldManifests(input);
+  const isDone = !hasFailed && older.length === 0 && controlPlanes.every((node) => isKubeProxyUpdated(node, version));
+  const old = outdatedManifestsText(input);
   if (controlPlanes.length > 0 && isDone) return null;
-  const later = `Then run ${commandFor(version)}: it updates them.`;
-  const now = findPendingConfigBlocker(input);
-  if (now !== null) {
-    const warning = `Do not run talosctl upgrade-k8s yet, not even with --dry-run: ${now}.`;
+  const later = `Then run ${formatUpgradeK8sCommand(version)}: it updates them.`;
+  const configBlocker = findPendingConfigBlocker(input);
+  if (configBlocker !== null) {
+    const warning = `Do not run talosctl upgrade-k8s yet, not even with --dry-run: ${configBlocker}.`;
     return { instead: [old, warning, later] };
   }
   const tool = findTalosctlBlocker(input);
   if (tool !== null) return { instead: [old, `${tool}. ${later}`] };
-  const made = controlPlanes.map(({ documents }) => manifestsAfter(documents, version));
-  const [first] = made;
+  const updates = controlPlanes.map(({ documents }) => buildManifestsUpdate(documents, version));
+  const [first] = updates;
   if (!first) return null;
   if ('problem' in first) return { instead: [old, `Update them by hand, because ${first.problem}.`] };
-  if (made.some((one) => JSON.stringify(one) !== JSON.stringify(first))) {
+  if (updates.some((one) => JSON.stringify(one) !== JSON.stringify(first))) {
     const reason = 'the control planes have images from different registries';
     return { instead: [old, `Update them by hand, because ${reason}.`] };
   }
   return withoutPruning(first.command, input);
 }
 
-const commandFor = (version: string): string => talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
+const formatUpgradeK8sCommand = (version: string): string =>
+  talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
 
 /** Describes the pending manifest update, if any, with the exact commands if they are safe to run now. */
-export function manifestLines(input: ManifestsInput): readonly string[] {
-  const command = manifestsCommand(input);
+export function manifestsAdviceLines(input: ManifestsInput): readonly string[] {
+  const command = planManifestsCommand(input);
   if (command === null) return [];
   if ('instead' in command) return command.instead;
   const [preview, update] = [input.shown([...withPruning(command), '--dry-run']), input.shown(command)];
-  if (preview === null || update === null) return [oldManifests(input)];
+  if (preview === null || update === null) return [outdatedManifestsText(input)];
   return [
-    oldManifests(input),
-    `${whenToUpdate(input)} First see what would change, and what is no longer in the manifests:`,
+    outdatedManifestsText(input),
+    `${describeUpdateSafety(input)} First see what would change, and what is no longer in the manifests:`,
     preview,
     'Then update them; this deletes nothing:',
     update,
-    `It also writes the version of kube-proxy on the nodes. To have that in your folder, run ${commandFor(input.version)}.`,
+    `It also writes the version of kube-proxy on the nodes. To have that in your folder, run ${formatUpgradeK8sCommand(input.version)}.`,
   ];
 }
 
-export const manifestsFailure = ({ kind, message }: Failure): string =>
-  kind === 'timeout' ? `${message}. It may have lost its connection to Kubernetes. Run it again` : withRemedy(message);
+export const describeManifestsFailure = ({ kind, message }: Failure): string =>
+  kind === 'timeout'
+    ? `${message}. It may have lost its connection to Kubernetes. Run it again`
+    : withUpgradeRemedy(message);

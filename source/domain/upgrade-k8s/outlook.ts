@@ -1,10 +1,15 @@
-import { compareMinors, getMinorVersion, isVersion } from '../minors.ts';
-import { type Behind, behindText, clusterBehind, listDateText } from '../releases/behind.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../minors.ts';
+import {
+  describeReleaseListDate,
+  describeVersionLag,
+  listClusterVersionLags,
+  type VersionLag,
+} from '../releases/behind.ts';
 import { findLatestKubernetesPatch, findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
 /** Describes a Kubernetes minor that is newer than the oldest running one. */
-interface NewerMinor {
+interface NewerKubernetesMinor {
   readonly minor: string;
   readonly latest: string;
   /** This is true if the oldest running Talos is too old for the minor, and null if that is unknown. */
@@ -12,22 +17,22 @@ interface NewerMinor {
 }
 
 /** Lists the running Kubernetes versions, and the minors that the cluster can upgrade to. */
-export interface KubernetesOutlook {
+export interface KubernetesVersionOverview {
   /** The oldest version comes first. The list is empty if no node has reported its version. */
-  readonly running: readonly Behind[];
-  readonly minors: readonly NewerMinor[];
+  readonly running: readonly VersionLag[];
+  readonly minors: readonly NewerKubernetesMinor[];
 }
 
 /** @param versions - one per node, or null if unknown */
-export function kubernetesOutlook(
+export function buildKubernetesOverview(
   versions: Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>,
   table: ReleaseTable,
   now: number,
-): KubernetesOutlook {
-  const running = clusterBehind({ ...versions, talos: [] }, table, now);
+): KubernetesVersionOverview {
+  const running = listClusterVersionLags({ ...versions, talos: [] }, table, now);
   const [oldest] = running;
   if (!oldest) return { running, minors: [] };
-  const known = versions.talos.flatMap((one) => (one !== null && isVersion(one) ? [one] : []));
+  const known = versions.talos.flatMap((one) => (one !== null && isFullVersion(one) ? [one] : []));
   const [talos = ''] = known.sort(compareVersions);
   const range = findRelease(table, talos)?.kubernetesRange;
   const defaults = table.releases.flatMap(({ kubernetes }) => getMinorVersion(kubernetes ?? '') ?? []);
@@ -40,16 +45,16 @@ export function kubernetesOutlook(
   return { running, minors };
 }
 
-const groups = [
+const newerMinorHeadings = [
   [false, 'Newer minors for --to'],
   [true, 'After a Talos upgrade'],
   [null, 'Newer minors, if your Talos supports them'],
 ] as const;
 
-export function outlookLines({ running, minors }: KubernetesOutlook): readonly string[] {
+export function kubernetesOverviewLines({ running, minors }: KubernetesVersionOverview): readonly string[] {
   return [
-    ...running.map((one) => `${behindText(one)} (${listDateText(one)})`),
-    ...groups.flatMap(([needs, title]) => {
+    ...running.map((one) => `${describeVersionLag(one)} (${describeReleaseListDate(one)})`),
+    ...newerMinorHeadings.flatMap(([needs, title]) => {
       const own = minors.filter(({ needsNewerTalos }) => needsNewerTalos === needs);
       const named = own.map(({ minor, latest }) => `${minor} (${latest})`);
       return named.length === 0 ? [] : [`${title}: ${named.join(', ')}`];

@@ -1,5 +1,5 @@
 import { parseImage } from '../image-reference.ts';
-import { isVersion } from '../minors.ts';
+import { isFullVersion } from '../minors.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 
@@ -12,12 +12,12 @@ export const isPodOfPart = ({ id }: Pick<StaticPod, 'id'>, part: KubernetesPart)
   id.startsWith(`kube-system/${part}-`);
 
 /** A pod has a newer image than the target if the upgrade is rolling back a bad patch. */
-export const isAhead = ({ images }: StaticPod, to: string): boolean =>
+export const hasNewerImage = ({ images }: StaticPod, to: string): boolean =>
   images.some((image) => {
     const tag = parseImage(image)?.tag ?? '';
-    return isVersion(tag) && compareVersions(tag, to) > 0;
+    return isFullVersion(tag) && compareVersions(tag, to) > 0;
   });
 
 /** Pods that are still to be rolled back are ignored, because they may well be unhealthy. */
 export const listUnreadyPodNames = (pods: readonly StaticPod[], to: string): readonly string[] =>
-  pods.filter((pod) => pod.isReady !== true && !isAhead(pod, to)).map(({ id }) => id.split('/').at(-1) ?? id);
+  pods.filter((pod) => pod.isReady !== true && !hasNewerImage(pod, to)).map(({ id }) => id.split('/').at(-1) ?? id);

@@ -1,15 +1,17 @@
-import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
-import { valueAt } from '../drift/facts-of.ts';
-import { isFields } from '../fields.ts';
+import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
+import { getDocumentValue } from '../drift/facts-of.ts';
+import { isPlainObject } from '../fields.ts';
 import { compareMinors } from '../minors.ts';
-import { type KubernetesComponent as Component, removedByMinor as removals } from './removed-by-minor.ts';
+import { type KubernetesComponent as Component, removedFeaturesByMinor } from './removed-by-minor.ts';
 
-export const lastKnownRemovals = Object.keys(removals).sort(compareMinors).at(-1) ?? '';
+export const lastMinorWithRemovalData = Object.keys(removedFeaturesByMinor).sort(compareMinors).at(-1) ?? '';
 
 const splitWords = (text = ''): readonly string[] => text.split(/\s+/).filter((word) => word !== '');
 
 /** `path` locates a component's settings in the main document. `kind` is its own document since Talos 1.14. */
-const holders: Readonly<Record<Component, { readonly path: readonly string[]; readonly kind: string }>> = {
+const configLocationByComponent: Readonly<
+  Record<Component, { readonly path: readonly string[]; readonly kind: string }>
+> = {
   'kube-apiserver': { path: ['cluster', 'apiServer'], kind: 'KubeAPIServerConfig' },
   'kube-controller-manager': { path: ['cluster', 'controllerManager'], kind: 'KubeControllerManagerConfig' },
   'kube-scheduler': { path: ['cluster', 'scheduler'], kind: 'KubeSchedulerConfig' },
@@ -18,55 +20,57 @@ const holders: Readonly<Record<Component, { readonly path: readonly string[]; re
 };
 
 /** Describes something in a configuration that a newer Kubernetes minor no longer supports. */
-export interface RemovedUse {
+export interface RemovedFeatureUse {
   /** This is null for a manifest, which Talos will then be unable to apply. */
   readonly component: Component | null;
   /** This describes the removed feature, e.g. "this flag". */
   readonly what: string;
-  readonly place: Pick<Difference, 'kind' | 'name' | 'path'>;
+  readonly place: Pick<ConfigDifference, 'kind' | 'name' | 'path'>;
   /** This minor removes the feature. */
   readonly minor: string;
 }
 
-type Documents = readonly ConfigurationDocument[];
+type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** A list flag may be written as one comma-separated text, or given several times. */
 const splitFlagValues = (value: unknown): readonly string[] =>
   [value].flat().flatMap((one) => (typeof one === 'string' ? one.split(',') : []));
 
 /** `kind` and `path` give the location of `settings` in the configuration. */
-function usesIn(
+function findRemovedSettings(
   component: Component,
   settings: unknown,
   { kind, path }: { readonly kind: string; readonly path: readonly string[] },
   minor: string,
-): readonly RemovedUse[] {
-  if (!isFields(settings)) return [];
-  const { flags, gates, plugins } = removals[minor] ?? {};
-  const given = isFields(settings.extraArgs) ? settings.extraArgs : {};
-  const use = (what: string, ...below: readonly string[]): RemovedUse => ({
+): readonly RemovedFeatureUse[] {
+  if (!isPlainObject(settings)) return [];
+  const { flags, gates, plugins } = removedFeaturesByMinor[minor] ?? {};
+  const extraArgs = isPlainObject(settings.extraArgs) ? settings.extraArgs : {};
+  const use = (what: string, ...below: readonly string[]): RemovedFeatureUse => ({
     component,
     what,
     place: { kind, name: null, path: [...path, ...below] },
     minor,
   });
-  const gone = splitWords(gates);
-  const gatesGiven = splitFlagValues(given['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
+  const removedGates = splitWords(gates);
+  const gatesGiven = splitFlagValues(extraArgs['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
   const configured = ['extraConfig', 'config'].flatMap((field) => {
     const config = settings[field];
-    const own = isFields(config) && isFields(config.featureGates) ? config.featureGates : {};
-    return gone.filter((gate) => gate in own).map((gate) => use('this feature gate', field, 'featureGates', gate));
+    const own = isPlainObject(config) && isPlainObject(config.featureGates) ? config.featureGates : {};
+    return removedGates
+      .filter((gate) => gate in own)
+      .map((gate) => use('this feature gate', field, 'featureGates', gate));
   });
   const admission = ['enable-admission-plugins', 'disable-admission-plugins'].flatMap((flag) =>
     splitWords(plugins)
-      .filter((plugin) => splitFlagValues(given[flag]).includes(plugin))
+      .filter((plugin) => splitFlagValues(extraArgs[flag]).includes(plugin))
       .map((plugin) => use(`the admission plugin ${plugin}`, 'extraArgs', flag)),
   );
   return [
     ...splitWords(flags?.[component])
-      .filter((flag) => flag in given)
+      .filter((flag) => flag in extraArgs)
       .map((flag) => use('this flag', 'extraArgs', flag)),
-    ...gone
+    ...removedGates
       .filter((gate) => gatesGiven.includes(gate))
       .map((gate) => use(`the feature gate ${gate}`, 'extraArgs', 'feature-gates')),
     ...configured,
@@ -75,7 +79,7 @@ function usesIn(
 }
 
 /** Returns entries such as "policy/v1beta1 PodDisruptionBudget". */
-function kindsIn(manifest: unknown): readonly string[] {
+function listManifestKinds(manifest: unknown): readonly string[] {
   if (typeof manifest !== 'string') return [];
   return manifest.split(/^---.*$/m).flatMap((text) => {
     const [version, kind] = ['apiVersion', 'kind'].map(
@@ -85,9 +89,11 @@ function kindsIn(manifest: unknown): readonly string[] {
   });
 }
 
-function manifestsIn(documents: Documents): readonly { readonly place: RemovedUse['place']; readonly text: unknown }[] {
-  const inline = valueAt(documents, 'v1alpha1', 'cluster', 'inlineManifests');
-  const old = (Array.isArray(inline) ? inline : []).filter(isFields);
+function listInlineManifests(
+  documents: ConfigDocuments,
+): readonly { readonly place: RemovedFeatureUse['place']; readonly text: unknown }[] {
+  const inline = getDocumentValue(documents, 'v1alpha1', 'cluster', 'inlineManifests');
+  const old = (Array.isArray(inline) ? inline : []).filter(isPlainObject);
   return [
     ...old.map(({ name, contents }, index) => {
       const path = ['cluster', 'inlineManifests', { label: String(name), index }];
@@ -100,27 +106,40 @@ function manifestsIn(documents: Documents): readonly { readonly place: RemovedUs
 }
 
 /** `from` is exclusive and `to` is inclusive. */
-const minorsBetween = (from: string, to: string): readonly string[] =>
-  Object.keys(removals).filter((minor) => compareMinors(minor, from) > 0 && compareMinors(minor, to) <= 0);
+const listMinorsBetween = (from: string, to: string): readonly string[] =>
+  Object.keys(removedFeaturesByMinor).filter(
+    (minor) => compareMinors(minor, from) > 0 && compareMinors(minor, to) <= 0,
+  );
 
 /** Lists the resources that disappear with all their objects, e.g. "scheduling.k8s.io/v1alpha2/workloads". */
-export const lostResources = (from: string, to: string): readonly string[] =>
-  minorsBetween(from, to).flatMap((minor) => removals[minor]?.lost ?? []);
+export const listLostResources = (from: string, to: string): readonly string[] =>
+  listMinorsBetween(from, to).flatMap((minor) => removedFeaturesByMinor[minor]?.lost ?? []);
 
 /** Finds what the configuration still uses but Kubernetes removes between the running minor `from` and `to`. */
-export function removedUses(documents: Documents, from: string, to: string): readonly RemovedUse[] {
-  const manifests = manifestsIn(documents).flatMap(({ place, text }) => kindsIn(text).map((kind) => ({ place, kind })));
-  return minorsBetween(from, to).flatMap((minor) => [
-    ...Object.entries(holders).flatMap(([component, { path, kind }]) => [
-      ...usesIn(component as Component, valueAt(documents, 'v1alpha1', ...path), { kind: 'v1alpha1', path }, minor),
-      ...usesIn(component as Component, valueAt(documents, kind), { kind, path: [] }, minor),
+export function listRemovedFeatureUses(
+  documents: ConfigDocuments,
+  from: string,
+  to: string,
+): readonly RemovedFeatureUse[] {
+  const manifests = listInlineManifests(documents).flatMap(({ place, text }) =>
+    listManifestKinds(text).map((kind) => ({ place, kind })),
+  );
+  return listMinorsBetween(from, to).flatMap((minor) => [
+    ...Object.entries(configLocationByComponent).flatMap(([component, { path, kind }]) => [
+      ...findRemovedSettings(
+        component as Component,
+        getDocumentValue(documents, 'v1alpha1', ...path),
+        { kind: 'v1alpha1', path },
+        minor,
+      ),
+      ...findRemovedSettings(component as Component, getDocumentValue(documents, kind), { kind, path: [] }, minor),
     ]),
     ...manifests
-      .filter(({ kind }) => removals[minor]?.apis?.includes(kind))
+      .filter(({ kind }) => removedFeaturesByMinor[minor]?.apis?.includes(kind))
       .map(({ place, kind }) => ({ component: null, what: kind, place, minor })),
   ]);
 }
 
 /** An example is "kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config". */
-export const removedText = ({ component, what, place, minor }: RemovedUse): string =>
-  `${component ?? 'Kubernetes'} ${minor} does not know ${what}: ${placeText(place)}`;
+export const describeRemovedFeatureUse = ({ component, what, place, minor }: RemovedFeatureUse): string =>
+  `${component ?? 'Kubernetes'} ${minor} does not know ${what}: ${formatConfigLocation(place)}`;

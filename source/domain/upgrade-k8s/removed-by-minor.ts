@@ -5,7 +5,7 @@ export type KubernetesComponent =
   | 'kube-proxy'
   | 'kubelet';
 
-interface Removals {
+interface RemovedFeatures {
   /** A component does not start if it is given one of its removed flags. */
   readonly flags?: Partial<Readonly<Record<KubernetesComponent, string>>>;
   /** No component starts if it is given one of these feature gates. */
@@ -19,7 +19,7 @@ interface Removals {
 }
 
 /** All components used to accept these flags. */
-const logging = `add-dir-header alsologtostderr log-backtrace-at log-dir log-file log-file-max-size logtostderr
+const klogFlags = `add-dir-header alsologtostderr log-backtrace-at log-dir log-file log-file-max-size logtostderr
   one-output skip-headers skip-log-headers stderrthreshold`;
 
 /**
@@ -27,7 +27,7 @@ const logging = `add-dir-header alsologtostderr log-backtrace-at log-dir log-fil
  * Gates (removed)" and the feature lists in its source. The other flags and all of 1.37 come from its release notes,
  * and the APIs from its "Deprecated API Migration Guide".
  */
-export const removedByMinor: Readonly<Record<string, Removals>> = {
+export const removedFeaturesByMinor: Readonly<Record<string, RemovedFeatures>> = {
   '1.25': {
     flags: {
       'kube-apiserver': 'service-account-api-audiences',
@@ -54,11 +54,11 @@ export const removedByMinor: Readonly<Record<string, Removals>> = {
   },
   '1.26': {
     flags: {
-      'kube-apiserver': `${logging} identity-lease-duration-seconds identity-lease-renew-interval-seconds`,
-      'kube-controller-manager': `${logging}`,
-      'kube-scheduler': `${logging}`,
-      'kube-proxy': `${logging} udp-timeout`,
-      kubelet: `${logging}`,
+      'kube-apiserver': `${klogFlags} identity-lease-duration-seconds identity-lease-renew-interval-seconds`,
+      'kube-controller-manager': `${klogFlags}`,
+      'kube-scheduler': `${klogFlags}`,
+      'kube-proxy': `${klogFlags} udp-timeout`,
+      kubelet: `${klogFlags}`,
     },
     gates: `CSIMigrationOpenStack CSRDuration DefaultPodTopologySpread DynamicKubeletConfig IndexedJob
       NonPreemptingPriority PodAffinityNamespaceSelector PodOverhead PreferNominatedNode

@@ -1,10 +1,10 @@
-import type { ApiServer } from '../preflight/survey.ts';
+import type { ApiServerStatus } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { listed } from '../words.ts';
+import { formatNameList } from '../words.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';
 
 /** Holds the response of one control plane's API server at `/readyz`. */
-export type Readyz =
+export type ReadyzResult =
   | { readonly kind: 'serving' }
   /** The server responds but is not ready. `checks` lists the failing checks, e.g. "etcd". */
   | { readonly kind: 'failing'; readonly checks: readonly string[] }
@@ -17,16 +17,16 @@ export type Readyz =
 export type ApiServerState = { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly why: string };
 
 /** A server that cannot reach etcd exits after about 20 s, so a recent restart proves nothing yet. */
-const freshMs = 60_000;
+const recentRestartWindowMs = 60_000;
 
 /** A server that ran for longer than this was not in a crash loop. */
-const crashLoopMs = 600_000;
+const maxCrashLoopRunMs = 600_000;
 
 /** A dozen checks fail while a server starts, which is too many to list. */
 const maxListedChecks = 3;
 
-interface Evidence {
-  readonly readyz: Readyz;
+interface ApiServerEvidence {
+  readonly readyz: ReadyzResult;
   /** If the server has responded to this computer before, the network is not to blame for its silence. */
   readonly hasResponded: boolean;
   /** This is undefined if the pods cannot be read. */
@@ -35,7 +35,7 @@ interface Evidence {
 }
 
 /** Talos 1.13 gives the API server no probes, so a ready pod proves only that a process exists. */
-export function assessApiServerState({ readyz, hasResponded, pods, now }: Evidence): ApiServerState {
+export function assessApiServerState({ readyz, hasResponded, pods, now }: ApiServerEvidence): ApiServerState {
   if (readyz.kind === 'serving') return readyz;
   if (readyz.kind === 'failing') {
     const checks = readyz.checks.length === 0 ? '' : `: ${readyz.checks.slice(0, maxListedChecks).join(', ')}`;
@@ -44,7 +44,7 @@ export function assessApiServerState({ readyz, hasResponded, pods, now }: Eviden
   if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', why: '/readyz is not responding' };
   const pod = pods?.find((one) => isPodOfPart(one, 'kube-apiserver'));
   if (pods && pod?.isReady !== true) return { kind: 'down', why: 'its pod is not ready' };
-  const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < freshMs;
+  const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < recentRestartWindowMs;
   if (hasJustRestarted) return { kind: 'down', why: 'its pod has just restarted' };
   return { kind: 'unasked', why: readyz.problem };
 }
@@ -57,29 +57,29 @@ export function assessApiServerReliability(
   server: ApiServerState,
   pods: readonly StaticPod[] | undefined,
   now: number,
-): Pick<ApiServer, 'state' | 'reason'> {
+): Pick<ApiServerStatus, 'state' | 'reason'> {
   if (server.kind === 'down') return { state: 'down', reason: server.why };
   if (server.kind === 'unasked' && pods === undefined) {
     return { state: 'unknown', reason: 'neither /readyz nor its pod can be read' };
   }
   const { lastExit, running } = pods?.find((one) => isPodOfPart(one, 'kube-apiserver')) ?? {};
-  const hasCrashed = lastExit !== undefined && lastExit.code !== 0 && (lastExit.ranMs ?? 0) < crashLoopMs;
-  return hasCrashed && running && Math.abs(now - running.since) < freshMs
+  const hasCrashed = lastExit !== undefined && lastExit.code !== 0 && (lastExit.ranMs ?? 0) < maxCrashLoopRunMs;
+  return hasCrashed && running && Math.abs(now - running.since) < recentRestartWindowMs
     ? { state: 'unknown', reason: `it has just restarted after exit code ${lastExit.code}` }
     : { state: 'serving', reason: null };
 }
 
 /** Returns undefined for a static pod that the user defined. */
-export const partOfPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
+export const findKubernetesPartForPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
   kubernetesParts.find((part) => part !== 'kubelet' && isPodOfPart(pod, part));
 
-export const podName = ({ id }: Pick<StaticPod, 'id'>): string => id.split('/').at(-1) ?? id;
+export const getStaticPodName = ({ id }: Pick<StaticPod, 'id'>): string => id.split('/').at(-1) ?? id;
 
 /** `pods` is undefined if the static pods cannot be read. */
-export function unreadyPods(pods: readonly StaticPod[] | undefined): readonly string[] {
+export function describeUnreadyPods(pods: readonly StaticPod[] | undefined): readonly string[] {
   if (pods === undefined) return ['its static pods cannot be read'];
   const unready = pods.filter(({ isReady, phase }) => isReady !== true && phase !== 'Succeeded');
-  return unready.length === 0 ? [] : [`not ready: ${listed(unready.map(podName))}`];
+  return unready.length === 0 ? [] : [`not ready: ${formatNameList(unready.map(getStaticPodName))}`];
 }
 
 /**
@@ -87,7 +87,7 @@ export function unreadyPods(pods: readonly StaticPod[] | undefined): readonly st
  * status every 15 s, so until then the old pods seem ready. A new scheduler or kubelet also restarts the API server on
  * its node.
  */
-const steadySeconds: Readonly<Record<KubernetesPart | 'configuration', number>> = {
+const stableSecondsByPart: Readonly<Record<KubernetesPart | 'configuration', number>> = {
   'kube-apiserver': 30,
   'kube-controller-manager': 30,
   'kube-scheduler': 30,
@@ -98,16 +98,16 @@ const steadySeconds: Readonly<Record<KubernetesPart | 'configuration', number>> 
 };
 
 /** Without /readyz, only an exit reveals a bad server. The restart and this wait still fit into a 5-minute trial. */
-const unaskedSeconds = 120;
+const stableSecondsWithoutReadyz = 120;
 
 /** Records since when the same processes have been running healthily. */
-export interface SteadyTime {
+export interface StablePeriod {
   readonly processes: string;
   readonly since: number;
 }
 
 /** A restart between two observations starts a new period. */
-export function steadyAfter(last: SteadyTime | null, pods: readonly StaticPod[], now: number): SteadyTime {
+export function updateStablePeriod(last: StablePeriod | null, pods: readonly StaticPod[], now: number): StablePeriod {
   const processes = JSON.stringify(pods.map(({ id, restarts, running }) => [id, restarts, running?.container]));
   return last?.processes === processes ? last : { processes, since: now };
 }
@@ -117,22 +117,22 @@ export function steadyAfter(last: SteadyTime | null, pods: readonly StaticPod[],
  * @param server - null if the step does not wait for an API server
  * @param stableMs - how long the node has been healthy
  */
-export function steadyWait(
+export function describeStabilityWait(
   changed: KubernetesPart | 'configuration',
   server: ApiServerState | null,
-  steadyMs: number,
+  stableMs: number,
 ): readonly string[] {
-  const isUnasked = server?.kind === 'unasked';
-  const seconds = isUnasked ? unaskedSeconds : steadySeconds[changed];
-  if (steadyMs >= seconds * 1000) return [];
+  const isUnchecked = server?.kind === 'unasked';
+  const seconds = isUnchecked ? stableSecondsWithoutReadyz : stableSecondsByPart[changed];
+  if (stableMs >= seconds * 1000) return [];
   const wait = `must stay ready for ${seconds} s without a restart`;
-  if (isUnasked) return [`its API server cannot be checked from here, so its pods ${wait}`];
+  if (isUnchecked) return [`its API server cannot be checked from here, so its pods ${wait}`];
   return [server ? `its API server is serving, and its pods ${wait}` : `the node and its pods ${wait}`];
 }
 
 /** A plan shows this warning for API servers that can be checked only through their pods. */
-export const unaskedWarning = (names: readonly string[], reason: string): string =>
-  `the API server of ${listed(names)} cannot be checked from here, so each step there waits for ${unaskedSeconds} s without a restart: ${reason}`;
+export const uncheckedApiServerText = (names: readonly string[], reason: string): string =>
+  `the API server of ${formatNameList(names)} cannot be checked from here, so each step there waits for ${stableSecondsWithoutReadyz} s without a restart: ${reason}`;
 
 /** Longer lines are mostly dumps of values. */
 const maxLogLineLength = 300;

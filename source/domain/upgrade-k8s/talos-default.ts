@@ -1,21 +1,21 @@
-import { lastValue } from '../loaded.ts';
-import { getMinorVersion, minorDistance } from '../minors.ts';
+import { getLastValue } from '../loaded.ts';
+import { getMinorDistance, getMinorVersion } from '../minors.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
-import { userKey } from '../own-keys.ts';
+import { actionKeyLabel } from '../own-keys.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { findRelease } from '../releases.ts';
-import { listed } from '../words.ts';
+import { formatNameList } from '../words.ts';
 import type { KubernetesPart } from './pods.ts';
 
 /** Describes a node that will boot a different Talos version. */
-interface TalosChange {
+interface TalosVersionChange {
   readonly address: string;
   readonly to: string;
 }
 
 /** Describes a Kubernetes component on one node. */
-interface Component {
+interface NodeComponent {
   readonly part: KubernetesPart;
   readonly address: string;
   /** If the configuration names no image, the component runs the default version of the node's Talos. */
@@ -25,7 +25,7 @@ interface Component {
 }
 
 /** Describes how a different Talos version affects the Kubernetes components of one node. */
-interface DefaultChange {
+interface DefaultVersionChange {
   readonly kind: 'patch' | 'next minor' | 'skew' | 'skips' | 'back' | 'unknown';
   readonly parts: readonly KubernetesPart[];
   /** The message is shown after the names of the nodes. */
@@ -33,40 +33,45 @@ interface DefaultChange {
 }
 
 /** Every patch of a Talos minor has the same default minor (DefaultKubernetesVersion in pkg/machinery/constants). */
-const defaultMinor = ({ releases }: PlanInput, talos: string | null): string | null =>
+const getDefaultKubernetesMinor = ({ releases }: PlanInput, talos: string | null): string | null =>
   getMinorVersion(findRelease(releases, talos ?? '')?.kubernetes ?? '');
 
-function listNodeComponents(input: PlanInput): readonly Component[] {
+function listNodeComponents(input: PlanInput): readonly NodeComponent[] {
   return input.nodes.flatMap((node) => {
     const { address } = node;
-    const images = lastValue(getNodeSurvey(input.survey, address).configuration)?.kubernetesImages ?? [];
+    const images = getLastValue(getNodeSurvey(input.survey, address).configuration)?.kubernetesImages ?? [];
     return images.map(({ part, tag }) => {
       const running = part === 'kubelet' ? getMinorVersion(getKubernetesVersion(node) ?? '') : null;
-      const configured = tag === null ? defaultMinor(input, getTalosVersion(node)) : getMinorVersion(tag);
+      const configured = tag === null ? getDefaultKubernetesMinor(input, getTalosVersion(node)) : getMinorVersion(tag);
       return { part, address, isDefault: tag === null, minor: running ?? configured };
     });
   });
 }
 
 /** Kubernetes' version skew policy limits how many minors a component may be behind an API server. */
-const allowedLag = (part: KubernetesPart): number => (part === 'kubelet' ? 3 : 1);
+const getMaxMinorLag = (part: KubernetesPart): number => (part === 'kubelet' ? 3 : 1);
 
 /** Describes how the changed components break the version skew policy, or returns null if they do not. */
-function findSkewViolation(all: readonly Component[], changed: readonly Component[]): string | null {
+function findSkewViolation(all: readonly NodeComponent[], changed: readonly NodeComponent[]): string | null {
   for (const server of all.filter(({ part }) => part === 'kube-apiserver')) {
     for (const { part, minor } of changed.includes(server) ? all : changed) {
-      const lag = minorDistance(minor ?? '', server.minor ?? '');
+      const lag = getMinorDistance(minor ?? '', server.minor ?? '');
       const isAhead = lag < (part === 'kube-apiserver' ? -1 : 0);
-      if (isAhead || lag > allowedLag(part)) return `${part} ${minor} must not run with kube-apiserver ${server.minor}`;
+      if (isAhead || lag > getMaxMinorLag(part))
+        return `${part} ${minor} must not run with kube-apiserver ${server.minor}`;
     }
   }
   return null;
 }
 
-function judged(from: string | null, to: string | null, skew: string | null): readonly [DefaultChange['kind'], string] {
+function classifyVersionChange(
+  from: string | null,
+  to: string | null,
+  skew: string | null,
+): readonly [DefaultVersionChange['kind'], string] {
   if (from === null || to === null)
     return ['unknown', `may change Kubernetes from ${from ?? 'its version'} to ${to ?? 'an unknown version'}`];
-  const distance = minorDistance(from, to);
+  const distance = getMinorDistance(from, to);
   const change = `changes Kubernetes from ${from} to ${to}`;
   if (distance === 0) return ['patch', `may change the patch version of Kubernetes ${to}`];
   if (distance < 0) return ['back', `${change}, and Kubernetes does not support downgrades`];
@@ -76,24 +81,24 @@ function judged(from: string | null, to: string | null, skew: string | null): re
 }
 
 /** Finds the nodes whose new Talos changes Kubernetes. Each is assessed as if the earlier ones were done. */
-export function defaultChanges<T extends TalosChange>(
+export function findDefaultVersionChanges<T extends TalosVersionChange>(
   input: PlanInput,
   nodes: readonly T[],
-): readonly (DefaultChange & { readonly node: T })[] {
+): readonly (DefaultVersionChange & { readonly node: T })[] {
   let all = listNodeComponents(input);
   return nodes.flatMap((node) => {
     const before = all.filter(({ address, isDefault }) => address === node.address && isDefault);
     const [first] = before;
     if (!first) return [];
-    const minor = defaultMinor(input, node.to);
+    const minor = getDefaultKubernetesMinor(input, node.to);
     const changed = before.map((one) => ({ ...one, minor }));
     all = [...all.filter((one) => !before.includes(one)), ...changed];
-    const [kind, effect] = judged(first.minor, minor, findSkewViolation(all, changed));
+    const [kind, effect] = classifyVersionChange(first.minor, minor, findSkewViolation(all, changed));
     const parts = before.map(({ part }) => part);
-    const message = `no image is set for ${listed(parts)}, so Talos ${node.to} ${effect}`;
+    const message = `no image is set for ${formatNameList(parts)}, so Talos ${node.to} ${effect}`;
     return [{ node, kind, parts, message }];
   });
 }
 
-export const pinImages = (): string =>
-  `first set those images to the running version in the machine configuration (${userKey('edit', 'E')})`;
+export const pinImagesRemedy = (): string =>
+  `first set those images to the running version in the machine configuration (${actionKeyLabel('edit', 'E')})`;

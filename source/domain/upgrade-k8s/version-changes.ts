@@ -1,28 +1,29 @@
 import { talosTuiLine } from '../command-line.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isVersion } from '../minors.ts';
-import type { Role } from '../node.ts';
-import { listed } from '../words.ts';
-import { imageIn, imagePlacesIn, withoutVariant } from './images.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../minors.ts';
+import type { NodeRole } from '../node.ts';
+import { formatNameList } from '../words.ts';
+import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
-import { removedText, removedUses } from './removals.ts';
+import { describeRemovedFeatureUse, listRemovedFeatureUses } from './removals.ts';
 
-type Documents = readonly ConfigurationDocument[];
+type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** Returns null if the tag of the image is not a version. */
-function imageVersion(image: string | null): string | null {
-  const tag = withoutVariant(parseImage(image ?? '')?.tag ?? '');
-  return isVersion(tag) ? tag.replace(/^v?/, 'v') : null;
+function parseImageVersion(image: string | null): string | null {
+  const tag = withoutTagVariant(parseImage(image ?? '')?.tag ?? '');
+  return isFullVersion(tag) ? tag.replace(/^v?/, 'v') : null;
 }
 
-const partsOn = (role: Role | null): readonly KubernetesPart[] => (role === 'worker' ? ['kubelet'] : kubernetesParts);
+const listPartsForRole = (role: NodeRole | null): readonly KubernetesPart[] =>
+  role === 'worker' ? ['kubelet'] : kubernetesParts;
 
 /** A component's tag is null if the configuration sets no image for it. */
-export const imageTagsIn = (documents: Documents, role: Role) =>
-  partsOn(role).map((part) => {
-    const image = imageIn(documents, part);
-    return { part, tag: image === null ? null : (imageVersion(image) ?? '') };
+export const listImageTags = (documents: ConfigDocuments, role: NodeRole) =>
+  listPartsForRole(role).map((part) => {
+    const image = getConfiguredImage(documents, part);
+    return { part, tag: image === null ? null : (parseImageVersion(image) ?? '') };
   });
 
 /**
@@ -30,24 +31,24 @@ export const imageTagsIn = (documents: Documents, role: Role) =>
  * runs its default version, which may be several minors away. If only the folder names an image, the node gets it only
  * on request, or if it already runs that version.
  */
-export function ownImagePlaces(
-  folder: Documents,
-  node: Documents,
+export function listPreservedImagePaths(
+  folder: ConfigDocuments,
+  node: ConfigDocuments,
   running: string | null,
   isWanted: boolean,
-): ReturnType<typeof imagePlacesIn> {
-  return imagePlacesIn(node).filter(({ part }) => {
-    const [wanted, own] = [imageIn(folder, part), imageIn(node, part)];
-    if (own !== null) return wanted === null;
-    return wanted !== null && !isWanted && imageVersion(wanted) !== withoutVariant(running ?? '');
+): ReturnType<typeof listImageLocations> {
+  return listImageLocations(node).filter(({ part }) => {
+    const [desired, own] = [getConfiguredImage(folder, part), getConfiguredImage(node, part)];
+    if (own !== null) return desired === null;
+    return desired !== null && !isWanted && parseImageVersion(desired) !== withoutTagVariant(running ?? '');
   });
 }
 
 /** Describes a new node configuration that comes from a folder or an edit, not from upgrade-k8s. */
-export interface VersionQuestion {
-  readonly before: Documents;
-  readonly after: Documents;
-  readonly role: Role | null;
+export interface VersionCheckInput {
+  readonly before: ConfigDocuments;
+  readonly after: ConfigDocuments;
+  readonly role: NodeRole | null;
   /** This is the node's kubelet version, or null if it is unknown. */
   readonly running: string | null;
   /** Lists the version of each other control plane, with null for an unknown one. */
@@ -64,14 +65,14 @@ interface VersionChange {
   readonly to: string | null;
 }
 
-const described = ({ part, from, to }: VersionChange): string =>
+const describeVersionChange = ({ part, from, to }: VersionChange): string =>
   `${part} ${from ?? 'of an unknown version'} → ${to ?? 'an unknown version'}`;
 
-function versionChanges({ before, after, role, running }: VersionQuestion): readonly VersionChange[] {
-  return partsOn(role).flatMap((part) => {
-    const [old, image] = [imageIn(before, part), imageIn(after, part)];
-    const from = old === null ? running && withoutVariant(running) : imageVersion(old);
-    const to = imageVersion(image);
+function listVersionChanges({ before, after, role, running }: VersionCheckInput): readonly VersionChange[] {
+  return listPartsForRole(role).flatMap((part) => {
+    const [old, image] = [getConfiguredImage(before, part), getConfiguredImage(after, part)];
+    const from = old === null ? running && withoutTagVariant(running) : parseImageVersion(old);
+    const to = parseImageVersion(image);
     return old === image || (from !== null && from === to) ? [] : [{ part, from, to }];
   });
 }
@@ -85,7 +86,7 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
 /** A node may move to the minor of the other control planes, which repairs a node that is behind or ahead. */
 function findMinorChangeBlocker(
   { from, to }: VersionChange,
-  { after, role, others }: VersionQuestion,
+  { after, role, others }: VersionCheckInput,
 ): VersionCheckResult | null {
   const [old, minor] = [getMinorVersion(from ?? ''), getMinorVersion(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
@@ -98,41 +99,41 @@ function findMinorChangeBlocker(
         : `keep ${from}, because Kubernetes does not support downgrades`,
     };
   }
-  const removed = removedUses(after, old, minor).filter(({ component }) =>
-    partsOn(role).some((part) => part === component),
+  const removed = listRemovedFeatureUses(after, old, minor).filter(({ component }) =>
+    listPartsForRole(role).some((part) => part === component),
   );
   return removed.length === 0
     ? null
-    : { problem: removed.map(removedText).join('; '), remedy: 'remove that from the configuration' };
+    : { problem: removed.map(describeRemovedFeatureUse).join('; '), remedy: 'remove that from the configuration' };
 }
 
 /**
  * Checks whether a new configuration may change a node's Kubernetes version. Only upgrade-k8s may move the cluster to a
  * new minor.
  */
-export function checkVersions(question: VersionQuestion): VersionCheckResult {
-  const changes = versionChanges(question);
+export function checkVersionChanges(input: VersionCheckInput): VersionCheckResult {
+  const changes = listVersionChanges(input);
   if (changes.length === 0) return { notes: [] };
-  const dropped = changes.filter(({ part }) => imageIn(question.after, part) === null);
+  const dropped = changes.filter(({ part }) => getConfiguredImage(input.after, part) === null);
   if (dropped.length > 0) {
     return {
-      problem: `without an image for ${listed(dropped.map(({ part }) => part))}, Talos would run its default Kubernetes version`,
+      problem: `without an image for ${formatNameList(dropped.map(({ part }) => part))}, Talos would run its default Kubernetes version`,
       remedy: `keep the image; to change the version, run ${talosTuiLine('upgrade-k8s')}`,
     };
   }
   const refused = changes.flatMap((change) => {
-    const refusal = findMinorChangeBlocker(change, question);
+    const refusal = findMinorChangeBlocker(change, input);
     return refusal ? [{ change, refusal }] : [];
   });
-  const blocking = refused.find(({ change }) => !(question.isWanted && isOneMinorBack(change)));
+  const blocking = refused.find(({ change }) => !(input.isWanted && isOneMinorBack(change)));
   if (blocking) return blocking.refusal;
-  const all = changes.map(described).join(', ');
+  const all = changes.map(describeVersionChange).join(', ');
   if (refused.length > 0) {
     return {
       notes: [`downgrades Kubernetes (${all}); Kubernetes does not support that, so save an etcd snapshot first`],
     };
   }
-  return question.isWanted
+  return input.isWanted
     ? {
         notes: [`changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component is healthy`],
       }
@@ -143,11 +144,11 @@ export function checkVersions(question: VersionQuestion): VersionCheckResult {
 }
 
 /** Explains why a machine with this configuration must not join a cluster of this version, or returns null. */
-export function findJoinVersionBlocker(documents: Documents, role: Role, cluster: string): string | null {
+export function findJoinVersionBlocker(documents: ConfigDocuments, role: NodeRole, cluster: string): string | null {
   const minor = getMinorVersion(cluster);
-  for (const part of minor === null ? [] : partsOn(role)) {
-    const image = imageIn(documents, part);
-    const version = imageVersion(image);
+  for (const part of minor === null ? [] : listPartsForRole(role)) {
+    const image = getConfiguredImage(documents, part);
+    const version = parseImageVersion(image);
     if (image === null) return `it names no image for ${part}, so Talos would run its default Kubernetes version`;
     if (version !== null && getMinorVersion(version) !== minor) return `it has ${part} ${version}`;
   }

@@ -13,17 +13,17 @@ export interface ExtensionNeeds {
 
 const nvidiaModules = ['nvidia', 'nvidia_uvm', 'nvidia_drm', 'nvidia_modeset'];
 
-const ofNvidia = (branch: string): readonly (readonly [string, ExtensionNeeds])[] => {
+const listNvidiaNeeds = (branch: string): readonly (readonly [string, ExtensionNeeds])[] => {
   const oneOf = [`nonfree-kmod-nvidia-${branch}`, `nvidia-open-gpu-kernel-modules-${branch}`];
-  const ofService = { modules: nvidiaModules, oneOf, waits: true } as const;
+  const serviceNeeds = { modules: nvidiaModules, oneOf, waits: true } as const;
   return [
     ...oneOf.map((driver) => [driver, { modules: nvidiaModules }] as const),
-    [`nvidia-container-toolkit-${branch}`, { ...ofService, device: 'an NVIDIA GPU' }],
-    [`nvidia-fabricmanager-${branch}`, ofService],
+    [`nvidia-container-toolkit-${branch}`, { ...serviceNeeds, device: 'an NVIDIA GPU' }],
+    [`nvidia-fabricmanager-${branch}`, serviceNeeds],
   ];
 };
 
-const configured = [
+const extensionsNeedingConfig = [
   'bird2',
   'cloudflared',
   'lldpd',
@@ -35,11 +35,11 @@ const configured = [
   'zerotier',
 ];
 
-export const extensionNeeds: ReadonlyMap<string, ExtensionNeeds> = new Map<string, ExtensionNeeds>([
-  ...configured.map((name) => [name, { serviceConfig: name }] as const),
+export const needsByExtension: ReadonlyMap<string, ExtensionNeeds> = new Map<string, ExtensionNeeds>([
+  ...extensionsNeedingConfig.map((name) => [name, { serviceConfig: name }] as const),
   ...['btrfs', 'drbd', 'thunderbolt'].map((name) => [name, { modules: [name] }] as const),
-  ...ofNvidia('lts'),
-  ...ofNvidia('production'),
+  ...listNvidiaNeeds('lts'),
+  ...listNvidiaNeeds('production'),
   ['binfmt-misc', { modules: ['binfmt_misc'] }],
   ['multipath-tools', { serviceConfig: 'multipathd', modules: ['dm_multipath'] }],
   ['zfs', { modules: ['zfs'], waits: true }],
@@ -48,7 +48,7 @@ export const extensionNeeds: ReadonlyMap<string, ExtensionNeeds> = new Map<strin
 ]);
 
 /** Each pattern matches the CSI drivers and storage systems that need the extension to attach volumes. */
-export const neededByStorage: ReadonlyMap<string, RegExp> = new Map([
+export const storagePatternByExtension: ReadonlyMap<string, RegExp> = new Map([
   ['iscsi-tools', /longhorn|iscsi|synology|truenas|democratic-csi|qnap|^jiva\.|^cstor\./],
   ['util-linux-tools', /longhorn/],
   ['trident-iscsi-tools', /trident/],

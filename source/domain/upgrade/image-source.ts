@@ -1,17 +1,17 @@
 import {
+  findSchematicId,
   formatImage,
   getFactoryLocation,
   type ImageReference,
   parseImage,
   parseInstallerName,
-  publicFactory,
-  schematicIn,
+  publicFactoryHost,
 } from '../image-reference.ts';
 import type { ImageRefusal } from '../preflight/plan.ts';
-import { factoryImage, type RunningImage } from './running-image.ts';
+import { formatFactoryImage, type RunningImage } from './running-image.ts';
 
-const isPublic = (reference: ImageReference): boolean =>
-  reference.registry === publicFactory ||
+const isPublicImage = (reference: ImageReference): boolean =>
+  reference.registry === publicFactoryHost ||
   (reference.registry === 'ghcr.io' && reference.repository.startsWith('siderolabs/'));
 
 /**
@@ -20,17 +20,19 @@ const isPublic = (reference: ImageReference): boolean =>
  */
 function findImageTemplate({ configured, factoryHost }: RunningImage): ImageReference | null {
   const reference = configured?.reference;
-  if (!reference || schematicIn(reference) === null) return null;
+  if (!reference || findSchematicId(reference) === null) return null;
   // The public factory is not a mirror, so it cannot have served an image that another factory built.
-  const isBuiltElsewhere = factoryHost !== null && factoryHost !== publicFactory;
-  return isPublic(reference) && isBuiltElsewhere ? null : reference;
+  const isBuiltElsewhere = factoryHost !== null && factoryHost !== publicFactoryHost;
+  return isPublicImage(reference) && isBuiltElsewhere ? null : reference;
 }
 
 /** Returns the schematic's image on the registry of the running image, or null if the name is invalid. */
-export function imageAtSource(running: RunningImage, schematic: string, version: string): string | null {
+export function resolveSchematicImage(running: RunningImage, schematic: string, version: string): string | null {
   const template = findImageTemplate(running);
-  if (template === null) return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
-  if (parseInstallerName(template)) return factoryImage(getFactoryLocation(template), schematic, running, version);
+  if (template === null)
+    return formatFactoryImage(running.factoryHost ?? publicFactoryHost, schematic, running, version);
+  if (parseInstallerName(template))
+    return formatFactoryImage(getFactoryLocation(template), schematic, running, version);
   const repository = template.repository.replace(/[^/]+$/, schematic);
   return formatImage({ ...template, repository, tag: version, digest: null });
 }
@@ -40,20 +42,20 @@ const isSignerUnknown = (running: RunningImage): boolean =>
   running.secureBoot === true && running.factoryHost === null && findImageTemplate(running) === null;
 
 /** Returns notes on where the schematic is pulled from if the install image names another source. */
-export function sourceNotes(running: RunningImage): readonly string[] {
+export function imageSourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
   if (configured === null || findImageTemplate(running) !== null) return [];
   return [
-    `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactory}`,
-    ...(isSignerUnknown(running) ? [`unknown whether ${publicFactory} signed its current image`] : []),
+    `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactoryHost}`,
+    ...(isSignerUnknown(running) ? [`unknown whether ${publicFactoryHost} signed its current image`] : []),
   ];
 }
 
 /** Explains why this registry may not be the running image's source. Returns null if nothing suggests that. */
-function doubtAbout(running: RunningImage, registry: string | null): string | null {
+function findRegistryWarning(running: RunningImage, registry: string | null): string | null {
   const { configured, isConfigurationRead } = running;
   if (!isConfigurationRead) return 'its machine configuration could not be read';
-  if (configured?.reference && !isPublic(configured.reference) && configured.reference.registry !== registry) {
+  if (configured?.reference && !isPublicImage(configured.reference) && configured.reference.registry !== registry) {
     return `the install image in its configuration is ${configured.text}`;
   }
   // A configuration that names Sidero Labs' own registry suggests no other source, so it only gets a note.
@@ -63,12 +65,12 @@ function doubtAbout(running: RunningImage, registry: string | null): string | nu
 }
 
 /** Returns a refusal, which the user can override, if the registry may not be the one the node uses. */
-export function sourceRefusal(running: RunningImage, image: string): ImageRefusal | null {
+export function checkImageSource(running: RunningImage, image: string): ImageRefusal | null {
   const registry = parseImage(image)?.registry ?? null;
-  const doubt = doubtAbout(running, registry);
-  if (doubt === null) return null;
+  const warning = findRegistryWarning(running, registry);
+  if (warning === null) return null;
   return {
-    reason: `would pull from ${registry}, but ${doubt}`,
+    reason: `would pull from ${registry}, but ${warning}`,
     remedy: 'set the image with --image, or put the image that it runs into its machine configuration',
     canOverride: true,
     key: 'registry',

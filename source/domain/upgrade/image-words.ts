@@ -1,7 +1,7 @@
 import type { ImageChoice } from '../preflight/plan.ts';
-import { editsText, extensionsAfterEdits } from '../schematic-change.ts';
+import { applyExtensionEdits, describeSchematicEdits } from '../schematic-change.ts';
 
-const hows: Readonly<Record<ImageChoice['how'], string>> = {
+const imageOriginLabels: Readonly<Record<ImageChoice['how'], string>> = {
   given: 'set by hand',
   schematic: 'from the running schematic',
   stock: 'stock image, as now',
@@ -9,7 +9,7 @@ const hows: Readonly<Record<ImageChoice['how'], string>> = {
   none: 'no image available',
 };
 
-const fates: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
+const extensionOutcomeLabels: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
   kept: 'kept',
   changed: 'changed',
   dropped: 'dropped',
@@ -17,19 +17,19 @@ const fates: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
   none: 'none',
 };
 
-export function howText({ image, how, edits }: ImageChoice): string {
-  if (image !== null && edits) return `its schematic with your change: ${editsText(edits)}`;
-  return hows[image === null ? 'none' : how];
+export function describeImageOrigin({ image, how, edits }: ImageChoice): string {
+  if (image !== null && edits) return `its schematic with your change: ${describeSchematicEdits(edits)}`;
+  return imageOriginLabels[image === null ? 'none' : how];
 }
 
 /** Returns text such as "i915 20251125: kept". */
-export function extensionsText({ extensions, extensionsAfter, edits }: ImageChoice): string {
-  if (edits) return `afterwards ${extensionsAfterEdits(extensions, edits).join(', ') || 'none'}`;
-  return extensions.length === 0 ? 'none' : `${extensions.join(', ')}: ${fates[extensionsAfter]}`;
+export function describeExtensionOutcome({ extensions, extensionsAfter, edits }: ImageChoice): string {
+  if (edits) return `afterwards ${applyExtensionEdits(extensions, edits).join(', ') || 'none'}`;
+  return extensions.length === 0 ? 'none' : `${extensions.join(', ')}: ${extensionOutcomeLabels[extensionsAfter]}`;
 }
 
 /** Returns text such as "613e… → ce4c…", or null if the schematic does not change. */
-export function schematicChange({ schematicBefore, schematicAfter }: ImageChoice): string | null {
+export function formatSchematicChange({ schematicBefore, schematicAfter }: ImageChoice): string | null {
   if (schematicBefore === schematicAfter) return null;
   return `${schematicBefore ?? 'none'} → ${schematicAfter ?? 'unknown'}`;
 }

@@ -1,46 +1,58 @@
-import { lastValue } from '../loaded.ts';
-import { isVersion } from '../minors.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
-import { findLeaderAddress, getTalosVersion, memberOn } from '../node-facts.ts';
-import { onlyServingAddress } from '../preflight/api-servers.ts';
-import { meanwhile } from '../preflight/availability.ts';
+import { getLastValue } from '../loaded.ts';
+import { isFullVersion } from '../minors.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
+import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../node-facts.ts';
+import { findSoleServingAddress } from '../preflight/api-servers.ts';
+import { describeAvailability } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
-import type { Check, NodePart, NodePlan, Plan, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
-import { plannedSteps, planUpgradeCommand } from '../preflight/planned-commands.ts';
+import type {
+  Check,
+  NodeParticipation,
+  NodePlan,
+  PlanInput,
+  TalosUpgradeStep,
+  UpgradePath,
+  UpgradePlan,
+} from '../preflight/plan.ts';
+import { planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
-import { rules } from './checks/rules.ts';
+import { upgradeCheckRules } from './checks/rules.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
-import { currentStep, getTargetVersion, nextTalosStep, pathFor } from './targets.ts';
+import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
 
-interface Goal {
+interface StepTarget {
   /** This is the next Talos step, even if a Kubernetes upgrade comes first. */
-  readonly step: TalosStep | null;
+  readonly step: TalosUpgradeStep | null;
   /** This is the step's version, or else the target version. It is null if both are unknown. */
   readonly version: string | null;
 }
 
 /** Always returns false for a downgrade to an older patch. */
-function isNewer(running: string, wanted: string, step: TalosStep | null): boolean {
-  return !isDowngrade(step) && compareVersions(running, wanted) > 0;
+function isNewerThanStep(running: string, stepVersion: string, step: TalosUpgradeStep | null): boolean {
+  return !isDowngrade(step) && compareVersions(running, stepVersion) > 0;
 }
 
 /** A node that runs the target version is `not known` until it is clear whether it also runs the target image. */
-function classifyNode(input: PlanInput, { step, version }: Goal, node: NodeRecord): NodePart {
+function classifyNode(input: PlanInput, { step, version }: StepTarget, node: NodeRecord): NodeParticipation {
   const { target, leftOut } = input.choices;
   const running = getTalosVersion(node);
   if (leftOut.includes(node.address)) return 'left out';
-  if (version === null || running === null || !isVersion(running)) return 'not known';
-  if (isNewer(running, version, step)) return 'newer';
+  if (version === null || running === null || !isFullVersion(running)) return 'not known';
+  if (isNewerThanStep(running, version, step)) return 'newer';
   const survey = getNodeSurvey(input.survey, node.address);
-  const isThere = isAtTarget({ node, survey, target, stepVersion: version });
-  if (isThere === null) return 'not known';
-  return isThere ? 'at target' : 'upgrade';
+  const isDone = isAtTarget({ node, survey, target, stepVersion: version });
+  if (isDone === null) return 'not known';
+  return isDone ? 'at target' : 'upgrade';
 }
 
-function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, goal: Goal): string {
+function explainSkippedNode(
+  part: Exclude<NodeParticipation, 'upgrade'>,
+  version: string | null,
+  goal: StepTarget,
+): string {
   switch (part) {
     case 'left out':
       return 'left out';
@@ -55,8 +67,8 @@ function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, g
 }
 
 /** Builds the fields that every node's plan has, whether or not the node is upgraded. */
-function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: NodePart): NodePlan {
-  const role = roleOfNode(node);
+function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: NodeParticipation): NodePlan {
+  const role = getNodeRole(node);
   const version = getTalosVersion(node);
   return {
     address: node.address,
@@ -74,7 +86,7 @@ function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: No
   };
 }
 
-function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place: string | null): NodePlan {
+function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRecord, place: string | null): NodePlan {
   const { etcd, nodes, choices } = input;
   const survey = getNodeSurvey(input.survey, node.address);
   const image = chooseImage({
@@ -86,15 +98,15 @@ function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place
     schematics: choices.target.schematics,
   });
   const command = image.image === null ? null : planUpgradeCommand(input, node, image.image);
-  const member = { role: roleOfNode(node), memberId: memberOn(node, etcd) };
-  const kubernetes = lastValue(input.survey.cluster.kubernetes);
+  const member = { role: getNodeRole(node), memberId: findNodeMemberId(node, etcd) };
+  const kubernetes = getLastValue(input.survey.cluster.kubernetes);
   return {
     ...buildBaseNodePlan(input, node, 'upgrade'),
     to: step.to,
     image,
     command,
     place,
-    meanwhile: meanwhile(etcd, { ...member, address: node.address }, nodes, kubernetes),
+    meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes, kubernetes),
   };
 }
 
@@ -102,27 +114,27 @@ function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place
  * Returns a plan for each node: first the nodes to upgrade, in upgrade order, then the others in list order.
  * @param step - null if Kubernetes comes first; the waiting nodes are then `upgrade` without an image or command
  */
-function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readonly NodePlan[] {
+function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTarget): readonly NodePlan[] {
   const parts = new Map(input.nodes.map((node) => [node, classifyNode(input, goal, node)]));
-  const going = input.nodes.filter((node) => parts.get(node) === 'upgrade');
-  const byAddress = new Map(going.map((node) => [node.address, node]));
+  const toUpgrade = input.nodes.filter((node) => parts.get(node) === 'upgrade');
+  const byAddress = new Map(toUpgrade.map((node) => [node.address, node]));
   const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
   const upgraded = orderNodes({
-    nodes: going,
+    nodes: toUpgrade,
     leaderAddress,
-    lastServerAddress: onlyServingAddress(input),
+    lastServerAddress: findSoleServingAddress(input),
     choices: input.choices,
   }).flatMap(({ address, place }): readonly NodePlan[] => {
     const node = byAddress.get(address);
     if (!node) return [];
     return step
-      ? [upgradedNode(input, step, node, place)]
+      ? [planNodeUpgrade(input, step, node, place)]
       : [{ ...buildBaseNodePlan(input, node, 'upgrade'), to: goal.version, place: 'waits for Kubernetes' }];
   });
   const others = input.nodes.flatMap((node): readonly NodePlan[] => {
     const part = parts.get(node) ?? 'not known';
     if (part === 'upgrade') return [];
-    return [{ ...buildBaseNodePlan(input, node, part), place: reasonFor(part, getTalosVersion(node), goal) }];
+    return [{ ...buildBaseNodePlan(input, node, part), place: explainSkippedNode(part, getTalosVersion(node), goal) }];
   });
   return [...upgraded, ...others];
 }
@@ -134,7 +146,11 @@ function isNothingToDo(path: UpgradePath, nodes: readonly NodePlan[]): boolean {
   return !isBlocked && isSettled && nodes.length > 0;
 }
 
-function getPlanVerdict(path: UpgradePath, nodes: readonly NodePlan[], checks: readonly Check[]): Plan['verdict'] {
+function getPlanVerdict(
+  path: UpgradePath,
+  nodes: readonly NodePlan[],
+  checks: readonly Check[],
+): UpgradePlan['verdict'] {
   if (isNothingToDo(path, nodes)) return 'nothing to do';
   if (checks.some(({ status }) => status === 'blocked')) return 'blocked';
   if (checks.some(({ status }) => status === 'reading')) return 'reading';
@@ -142,16 +158,16 @@ function getPlanVerdict(path: UpgradePath, nodes: readonly NodePlan[], checks: r
 }
 
 /** Builds the upgrade plan from the current cluster state and the user's choices. */
-export function makePlan(input: PlanInput): Plan {
-  const path = pathFor(input);
-  const step = currentStep(path);
-  const next = nextTalosStep(path);
+export function makePlan(input: PlanInput): UpgradePlan {
+  const path = computePlanPath(input);
+  const step = getCurrentTalosStep(path);
+  const next = findNextTalosStep(path);
   const { target } = input.choices;
   const nodes = planNodes(input, step, { step: next, version: next?.to ?? getTargetVersion(target) });
-  const checks = rules
+  const checks = upgradeCheckRules
     .map((rule) => rule(input, { path, step, nodes }))
     .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
-  const steps = plannedSteps(input, path, step, nodes);
+  const steps = planUpgradeSteps(input, path, step, nodes);
   return { target, path, step, nodes, checks, steps, verdict: getPlanVerdict(path, nodes, checks) };
 }

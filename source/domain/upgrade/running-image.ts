@@ -1,6 +1,6 @@
-import { emptySchematic, type ImageReference, parseImage, parseInstallerName } from '../image-reference.ts';
-import { type Loaded, lastValue } from '../loaded.ts';
-import { isFrom } from '../minors.ts';
+import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../image-reference.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
+import { isAtLeastMinor } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
 
@@ -31,76 +31,76 @@ export interface RunningImage {
 export const unknownBoard = 'not known';
 
 /** Lists the readings that {@link getRunningImage} needs from this node, each with a display name. */
-function neededReadings(
+function listImageReadings(
   node: NodeRecord,
   survey: NodeSurvey,
 ): readonly (readonly [name: string, reading: Loaded<unknown>])[] {
-  const version = lastValue(node.facts.version)?.talosVersion ?? null;
+  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const readings: readonly (readonly [string, Loaded<unknown>, boolean])[] = [
     ['the version', node.facts.version, true],
     ['the extensions', node.facts.extensions, true],
     ['the security state', survey.security, true],
     ['the machine configuration', survey.configuration, true],
-    ['the kernel arguments', survey.kernelArguments, isFrom('1.7', version) === false],
-    ['the Image Factory in use', survey.factory, isFrom('1.14', version) === true],
+    ['the kernel arguments', survey.kernelArguments, isAtLeastMinor('1.7', version) === false],
+    ['the Image Factory in use', survey.factory, isAtLeastMinor('1.14', version) === true],
   ];
   return readings.flatMap(([name, reading, isNeeded]) => (isNeeded ? [[name, reading] as const] : []));
 }
 
 /** Returns the name of a reading that {@link getRunningImage} is still waiting for, if any. */
-export function pendingImageFact(node: NodeRecord, survey: NodeSurvey): string | null {
-  const pending = neededReadings(node, survey).find(([, { status }]) => status === 'loading');
+export function findPendingImageFact(node: NodeRecord, survey: NodeSurvey): string | null {
+  const pending = listImageReadings(node, survey).find(([, { status }]) => status === 'loading');
   return pending?.[0] ?? null;
 }
 
 /** Lists the outdated readings that {@link getRunningImage} uses, each with the error of its last read. */
-export function staleImageFacts(
+export function listStaleImageFacts(
   node: NodeRecord,
   survey: NodeSurvey,
 ): readonly { readonly name: string; readonly reason: string }[] {
-  return neededReadings(node, survey).flatMap(([name, reading]) =>
+  return listImageReadings(node, survey).flatMap(([name, reading]) =>
     reading.status === 'stale' ? [{ name, reason: reading.error.message }] : [],
   );
 }
 
-export function runningImage(node: NodeRecord, survey: NodeSurvey): RunningImage {
-  const info = lastValue(node.facts.version);
-  const read = lastValue(node.facts.extensions);
-  const factory = lastValue(survey.factory);
-  const security = lastValue(survey.security);
-  const configuration = lastValue(survey.configuration);
+export function getRunningImage(node: NodeRecord, survey: NodeSurvey): RunningImage {
+  const info = getLastValue(node.facts.version);
+  const read = getLastValue(node.facts.extensions);
+  const factory = getLastValue(survey.factory);
+  const security = getLastValue(survey.security);
+  const configuration = getLastValue(survey.configuration);
   const version = info?.talosVersion ?? null;
   const schematic = read?.schematic ?? factory?.id ?? null;
-  const configured = configuredImage(configuration?.installImage ?? null);
+  const configured = parseConfiguredImage(configuration?.installImage ?? null);
   return {
     version,
     platform: info?.platform ?? null,
     schematic,
     extensions: read?.list.map((extension) => `${extension.name} ${extension.version}`.trim()) ?? null,
-    isCustomImage: isOwnBuild(read?.list.length ?? 0, schematic),
-    secureBoot: flavour(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
+    isCustomImage: isCustomImage(read?.list.length ?? 0, schematic),
+    secureBoot: needsSecureBootImage(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
     // Before 1.10, only secure boot used a UKI (Talos 1.10 documentation, "systemd-boot").
-    mayBootUki: security?.bootedWithUki ?? isFrom('1.10', version) !== false,
-    board: detectBoard(lastValue(survey.kernelArguments), version, info?.architecture ?? null),
+    mayBootUki: security?.bootedWithUki ?? isAtLeastMinor('1.10', version) !== false,
+    board: detectBoard(getLastValue(survey.kernelArguments), version, info?.architecture ?? null),
     configured,
     isConfigurationRead: configuration !== null,
-    factoryHost: hostWithPort(factory?.apiUrl ?? '') ?? read?.factory ?? null,
+    factoryHost: parseHostAndPort(factory?.apiUrl ?? '') ?? read?.factory ?? null,
   };
 }
 
-function configuredImage(text: string | null): RunningImage['configured'] {
+function parseConfiguredImage(text: string | null): RunningImage['configured'] {
   return text === null ? null : { text, reference: parseImage(text) };
 }
 
-function isOwnBuild(extensions: number, schematic: string | null): boolean {
-  return extensions > 0 && (schematic === null || schematic === emptySchematic);
+function isCustomImage(extensions: number, schematic: string | null): boolean {
+  return extensions > 0 && (schematic === null || schematic === vanillaSchematicId);
 }
 
 /**
  * A node installed with the secure boot variant keeps it even if secure boot is off: its disk has that layout, and the
  * other variant lacks files that its boot loader needs (siderolabs/talos#9245).
  */
-function flavour(
+function needsSecureBootImage(
   running: boolean | null,
   schematic: string | null,
   installImage: ImageReference | null,
@@ -117,7 +117,7 @@ function detectBoard(
   version: string | null,
   architecture: string | null,
 ): string | null {
-  if (isFrom('1.7', version) !== false) return null;
+  if (isAtLeastMinor('1.7', version) !== false) return null;
   // All boards are arm64.
   if (kernelArguments === null) return architecture === 'amd64' ? null : unknownBoard;
   const argument = kernelArguments.findLast((one) => one.startsWith('talos.board='));
@@ -125,7 +125,7 @@ function detectBoard(
   return board === '' || board === 'none' ? null : board;
 }
 
-function hostWithPort(url: string): string | null {
+function parseHostAndPort(url: string): string | null {
   return /^https?:\/\/([^/\s@]+)\/?/.exec(url)?.[1] ?? null;
 }
 
@@ -134,15 +134,15 @@ function hostWithPort(url: string): string | null {
  * image name is "installer[-secureboot]" before 1.10 and "PLATFORM-installer[-secureboot]" since then.
  * @param location - the part before the name, e.g. "factory.talos.dev" or "harbor.lan/talos"
  */
-export function factoryImage(
-  place: string,
+export function formatFactoryImage(
+  location: string,
   schematic: string,
   { platform, secureBoot }: RunningImage,
   version: string,
 ): string | null {
-  const prefix = isFrom('1.10', version) ? `${platform}-` : '';
+  const prefix = isAtLeastMinor('1.10', version) ? `${platform}-` : '';
   const name = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
-  const image = `${place === '' ? '' : `${place}/`}${name}/${schematic}:${version}`;
+  const image = `${location === '' ? '' : `${location}/`}${name}/${schematic}:${version}`;
   const reference = parseImage(image);
   return reference && parseInstallerName(reference)?.schematic === schematic ? image : null;
 }

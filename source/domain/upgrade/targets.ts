@@ -1,38 +1,38 @@
 import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
-import { getMinorVersion, isVersion, minorAfter } from '../minors.ts';
-import { type NodeRecord, roleOfNode } from '../node.ts';
+import { getMinorVersion, getNextMinor, isFullVersion } from '../minors.ts';
+import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
-import type { PathStep, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
+import type { PathStep, PlanInput, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
-import { isWithdrawn, latestStable, type ReleaseTable } from '../releases.ts';
+import { findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { isAtTarget } from './image.ts';
-import { computePath, hopsBetween } from './path.ts';
+import { computeTalosPath, computeUpgradePath } from './path.ts';
 
 /** Returns the version that the user gave, or else the image's tag if that is a version. */
 export function getTargetVersion({ version, image }: UpgradeTarget): string | null {
   if (version !== null || image === null) return version;
   const tag = parseImage(image)?.tag ?? null;
-  return tag !== null && isVersion(tag) ? tag : null;
+  return tag !== null && isFullVersion(tag) ? tag : null;
 }
 
 /** If the user has excluded every node, this returns all of them, so that there is still a path to show. */
-function travelling({ nodes, choices }: PlanInput): readonly NodeRecord[] {
-  const going = nodes.filter(({ address }) => !choices.leftOut.includes(address));
-  return going.length > 0 ? going : nodes;
+function listIncludedNodes({ nodes, choices }: PlanInput): readonly NodeRecord[] {
+  const included = nodes.filter(({ address }) => !choices.leftOut.includes(address));
+  return included.length > 0 ? included : nodes;
 }
 
 /** @param all - Kubernetes is upgraded cluster-wide, so nodes that are not upgraded also hold it back */
-export function upgradePath(
+export function computePathForNodes(
   nodes: readonly NodeRecord[],
   all: readonly NodeRecord[],
   target: string | null,
   releases: ReleaseTable,
 ): UpgradePath {
-  return computePath({
+  return computeUpgradePath({
     talosVersions: nodes.map(getTalosVersion),
-    controlPlaneVersions: nodes.filter((node) => roleOfNode(node) !== 'worker').map(getTalosVersion),
+    controlPlaneVersions: nodes.filter((node) => getNodeRole(node) !== 'worker').map(getTalosVersion),
     kubernetesVersions: all.map(getKubernetesVersion),
     target,
     releases,
@@ -40,16 +40,16 @@ export function upgradePath(
 }
 
 /** If only the image changes, the path has no version step, so a reinstallation step is added. */
-export function pathFor(input: PlanInput): UpgradePath {
+export function computePlanPath(input: PlanInput): UpgradePath {
   const target = getTargetVersion(input.choices.target);
-  const nodes = travelling(input);
-  const path = upgradePath(nodes, input.nodes, target, input.releases);
+  const nodes = listIncludedNodes(input);
+  const path = computePathForNodes(nodes, input.nodes, target, input.releases);
   if (path.steps.length > 0 || target === null) return path;
-  return { ...path, steps: reinstallation(input, nodes, target) };
+  return { ...path, steps: planReinstallSteps(input, nodes, target) };
 }
 
 /** Returns a step that installs another image of the running version, if any node needs that. */
-function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version: string): readonly PathStep[] {
+function planReinstallSteps(input: PlanInput, nodes: readonly NodeRecord[], version: string): readonly PathStep[] {
   const { target } = input.choices;
   const isNeeded = nodes.some((node) => {
     if ((target.image === null && !target.schematics) || getTalosVersion(node) !== version) return false;
@@ -61,13 +61,13 @@ function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version:
 }
 
 /** Returns the path's first step, or null if Kubernetes comes first or there is nothing to do. */
-export function currentStep(path: UpgradePath): TalosStep | null {
+export function getCurrentTalosStep(path: UpgradePath): TalosUpgradeStep | null {
   const [first] = path.steps;
   return first?.kind === 'talos' ? first : null;
 }
 
 /** Nodes are compared with this step, even if a Kubernetes upgrade comes first. */
-export function nextTalosStep(path: UpgradePath): TalosStep | null {
+export function findNextTalosStep(path: UpgradePath): TalosUpgradeStep | null {
   return path.steps.find((step) => step.kind === 'talos') ?? null;
 }
 
@@ -82,8 +82,8 @@ export interface TargetSuggestion {
 }
 
 /** Returns null if the release table has no path to the target. */
-function stepsTo(from: string, target: string, releases: ReleaseTable): number | null {
-  const { steps, problems } = hopsBetween(from, target, releases);
+function countTalosSteps(from: string, target: string, releases: ReleaseTable): number | null {
+  const { steps, problems } = computeTalosPath(from, target, releases);
   return problems.some(({ status }) => status === 'blocked') ? null : steps.length;
 }
 
@@ -92,25 +92,25 @@ function stepsTo(from: string, target: string, releases: ReleaseTable): number |
  * first. Pre-releases, duplicates and versions that are not newer than the oldest running one are omitted.
  * @param talosVersions - one per node; null if unknown
  */
-export function targetsFor(
+export function suggestTargets(
   talosVersions: readonly (string | null)[],
   releases: ReleaseTable,
 ): readonly TargetSuggestion[] {
-  const known = talosVersions.filter((version) => version !== null && isVersion(version)) as string[];
+  const known = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   const [oldest] = known.sort(compareVersions);
   const current = oldest === undefined ? null : getMinorVersion(oldest);
   if (oldest === undefined || current === null) return [];
-  const stable = releases.releases.map(({ minor }) => latestStable(releases, minor));
+  const stable = releases.releases.map(({ minor }) => findLatestStablePatch(releases, minor));
   const newest = stable.findLast((version) => version !== null) ?? null;
   const offers = [
-    { version: latestStable(releases, current), note: `latest patch of ${current}` },
-    { version: latestStable(releases, minorAfter(current) ?? current), note: 'next minor' },
+    { version: findLatestStablePatch(releases, current), note: `latest patch of ${current}` },
+    { version: findLatestStablePatch(releases, getNextMinor(current) ?? current), note: 'next minor' },
     { version: newest, note: 'latest stable release' },
   ];
   return offers.flatMap(({ version, note }, index): readonly TargetSuggestion[] => {
     const isRepeated = offers.findIndex((offer) => offer.version === version) < index;
     if (version === null || isRepeated || compareVersions(version, oldest) <= 0) return [];
-    const steps = stepsTo(oldest, version, releases);
+    const steps = countTalosSteps(oldest, version, releases);
     if (steps === null) return [];
     const minor = getMinorVersion(version) ?? version;
     return [{ version, minor, steps, isNewestStable: version === newest, note }];
@@ -124,10 +124,13 @@ interface DefaultTarget {
 }
 
 /** Returns the newest reachable release, or else the newest running version that was not withdrawn, if any is known. */
-export function defaultTarget(talosVersions: readonly (string | null)[], releases: ReleaseTable): DefaultTarget | null {
-  const reached = targetsFor(talosVersions, releases).at(-1);
+export function chooseDefaultTarget(
+  talosVersions: readonly (string | null)[],
+  releases: ReleaseTable,
+): DefaultTarget | null {
+  const reached = suggestTargets(talosVersions, releases).at(-1);
   if (reached) return { version: reached.version, isNewer: true };
-  const running = talosVersions.filter((version) => version !== null && isVersion(version)) as string[];
+  const running = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   running.sort(compareVersions);
   // The fallback is the oldest version, because no node changes with that target.
   const newest = running.findLast((version) => !isWithdrawn(releases, version)) ?? running[0];

@@ -1,12 +1,12 @@
 import { stringify } from 'yaml';
-import type { Conversion, ConvertedFile, MachineProof, ManualEdit } from '../../domain/convert/conversion.ts';
-import { hidesSubsystems } from '../../domain/convert/doubts.ts';
-import { fieldPath, valueIn } from '../../domain/convert/old-form.ts';
-import { type ConvertedMachine, type FilePlan, planConversion } from '../../domain/convert/plan.ts';
-import { converted, merged, prove } from '../../domain/convert/result.ts';
-import { subsystems } from '../../domain/convert/rules.ts';
+import type { Conversion, ConvertedFile, MachineValidation, ManualEdit } from '../../domain/convert/conversion.ts';
+import { coversWholeSection } from '../../domain/convert/doubts.ts';
+import { getValueAtPath, parseFieldPath } from '../../domain/convert/old-form.ts';
+import { type FileConversionPlan, type MachineToConvert, planConversion } from '../../domain/convert/plan.ts';
+import { applyConversionPlan, mergeFileDocuments, verifyConversion } from '../../domain/convert/result.ts';
+import { convertibleSubsystems } from '../../domain/convert/rules.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { placeText } from '../../domain/drift/difference.ts';
+import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { formatNewDocuments, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
@@ -20,17 +20,17 @@ export interface ConvertTools extends ConversionValidatorTools {
 }
 
 /** Returns the file's new text, or null if that text does not parse to the planned result. */
-function rewriteAndVerify({ text, documents }: SourceFile, plan: FilePlan): string | null {
+function rewriteAndVerify({ text, documents }: SourceFile, plan: FileConversionPlan): string | null {
   const bom = text?.startsWith('\uFEFF') ? '\uFEFF' : '';
   const after = bom + rewriteToNewForm((text ?? '').slice(bom.length), plan);
   const read = parseConfigDocuments(after);
   if (!('documents' in read)) return null;
-  const isSame = compareConfigurations(read.documents, converted(documents, plan), () => null).length === 0;
+  const isSame = compareConfigurations(read.documents, applyConversionPlan(documents, plan), () => null).length === 0;
   return isSame ? after : null;
 }
 
 /** Each entry holds a file, its plan, and its new text (null if the file is not written). */
-type PlannedRewrites = readonly (readonly [SourceFile, FilePlan, string | null])[];
+type PlannedRewrites = readonly (readonly [SourceFile, FileConversionPlan, string | null])[];
 
 /** Yielding keeps the keyboard responsive, because a folder may have hundreds of files. */
 const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -38,7 +38,7 @@ const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmedi
 /** If some files cannot be rewritten as planned, this plans again without them. */
 async function planRewrites(
   files: readonly SourceFile[],
-  machines: readonly ConvertedMachine[],
+  machines: readonly MachineToConvert[],
   only: readonly string[] | null,
 ): Promise<PlannedRewrites> {
   const plans = planConversion(files, machines, only);
@@ -62,16 +62,16 @@ async function planRewrites(
  * Reveals masked names that the conversion rules generate and that appear in no legacy field. Kubernetes cannot read
  * its Secrets if the encryption keys get different names.
  */
-function revealGeneratedNames(text: string, { moves }: FilePlan): string {
+function revealGeneratedNames(text: string, { moves }: FileConversionPlan): string {
   const documents = moves.flatMap((move) => move.documents);
   return text.replace(/<secret (\w+)\.([\w.]+\.name)>/g, (hidden, kind: string, place: string) => {
     const own = documents.find((one) => one.kind === kind);
-    const name = own && valueIn(own.content, fieldPath(place));
+    const name = own && getValueAtPath(own.content, parseFieldPath(place));
     return typeof name === 'string' ? name : hidden;
   });
 }
 
-function buildManualEdit(file: SourceFile, plan: FilePlan): ManualEdit | null {
+function buildManualEdit(file: SourceFile, plan: FileConversionPlan): ManualEdit | null {
   const main = file.documents.find(({ kind }) => kind === 'v1alpha1');
   if (plan.moves.length === 0 || !main) return null;
   const template = file.text === null ? null : maskTemplate(file.text);
@@ -101,7 +101,7 @@ const withSkipReasons = (file: SourceFile, kept: SkipReasons): SourceFile => ({
 });
 
 interface ProofContext {
-  readonly machines: readonly ConvertedMachine[];
+  readonly machines: readonly MachineToConvert[];
   readonly publicKeyOf: PublicKeyGetter;
   readonly judge: ConversionValidator;
   readonly isWritten: boolean;
@@ -110,27 +110,33 @@ interface ProofContext {
 
 /** Returns the machine's proof, or the subsystems to skip so that one is possible. Returns null if nothing changes. */
 async function proveMachine(
-  machine: ConvertedMachine,
+  machine: MachineToConvert,
   texts: PlannedRewrites,
   { publicKeyOf, judge, isWritten }: ProofContext,
-): Promise<MachineProof | { readonly kept: SkipReasons; readonly refused?: string | undefined } | null> {
+): Promise<MachineValidation | { readonly kept: SkipReasons; readonly refused?: string | undefined } | null> {
   const own = machine.files.flatMap((name) => texts.filter(([{ file }]) => file === name));
   const plans = own.map(([, plan]) => plan);
   const moved = [...new Set(plans.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))];
   if (moved.length === 0) return null;
   const files = own.map(([file]) => file);
-  const applyPlans = (some: readonly FilePlan[]) =>
-    files.map(({ documents }, index) => converted(documents, some[index] ?? { moves: [] }));
-  const { before, after, differences, wrong } = prove(machine, applyPlans([]), applyPlans(plans), plans, publicKeyOf);
+  const applyPlans = (some: readonly FileConversionPlan[]) =>
+    files.map(({ documents }, index) => applyConversionPlan(documents, some[index] ?? { moves: [] }));
+  const { before, after, differences, wrong } = verifyConversion(
+    machine,
+    applyPlans([]),
+    applyPlans(plans),
+    plans,
+    publicKeyOf,
+  );
   const describeChange = (place: string): string =>
     `converting its files one by one would change ${place} for ${machine.name}: put these settings in one file`;
   const blamed = Object.entries(wrong).filter(([name]) => moved.includes(name));
   if (blamed.length > 0) return { kept: Object.fromEntries(blamed.map(([name, at]) => [name, describeChange(at)])) };
-  if (differences[0]) return { kept: toSkipReasons(moved, describeChange(placeText(differences[0]))) };
+  if (differences[0]) return { kept: toSkipReasons(moved, describeChange(formatConfigLocation(differences[0]))) };
   const verdict = await judge({
     ...{ machine, before, after, moved, isWritten },
     unread: files.flatMap(({ uncertainties = [] }) => uncertainties.flatMap(({ places }) => places)),
-    afterOnly: (only) => merged(applyPlans(planConversion(files, [machine], only))),
+    afterOnly: (only) => mergeFileDocuments(applyPlans(planConversion(files, [machine], only))),
   });
   return 'blamed' in verdict
     ? { kept: toSkipReasons(verdict.blamed, verdict.reason), refused: verdict.refused }
@@ -141,9 +147,9 @@ async function proveMachine(
 async function planAndProve(
   files: readonly SourceFile[],
   prover: ProofContext,
-): Promise<{ readonly texts: PlannedRewrites; readonly proofs: readonly MachineProof[] }> {
+): Promise<{ readonly texts: PlannedRewrites; readonly proofs: readonly MachineValidation[] }> {
   const texts = await prover.plan(files);
-  const proofs: MachineProof[] = [];
+  const proofs: MachineValidation[] = [];
   for (const machine of prover.machines) {
     await yieldToEventLoop();
     const proof = await proveMachine(machine, texts, prover);
@@ -167,12 +173,12 @@ function skipFilesUsedWithJsonPatch({ files, machines }: SourceFolder): readonly
     const patch = files.find((one) => one.isJsonPatch && users.some((user) => user.files.includes(one.file)));
     if (!patch || file.isByHand || file.fixed !== undefined) return file;
     const reason = `the JSON patch ${patch.file} would no longer apply: rewrite it first`;
-    const all = subsystems.map(({ name }) => name);
+    const all = convertibleSubsystems.map(({ name }) => name);
     return withSkipReasons(file, toSkipReasons(all, reason));
   });
 }
 
-function toConvertedFile([file, plan, after]: PlannedRewrites[number], fullPlan: FilePlan): ConvertedFile {
+function toConvertedFile([file, plan, after]: PlannedRewrites[number], fullPlan: FileConversionPlan): ConvertedFile {
   const { fixed = null, path, text } = file;
   if (file.isJsonPatch) return { ...fullPlan, fixed, change: null, byHand: { removes: [], adds: '' } };
   const change = path === null || after === null ? null : { path, before: text ?? '', after };
@@ -223,7 +229,7 @@ export async function convertFolder(
     }),
     mistakes,
     unexamined: source.files
-      .filter(({ uncertainties }) => uncertainties?.some(hidesSubsystems))
+      .filter(({ uncertainties }) => uncertainties?.some(coversWholeSection))
       .map(({ file }) => file),
     guesses,
   };

@@ -1,10 +1,10 @@
-import { isWithin } from '../../domain/convert/doubts.ts';
-import type { ConvertedMachine } from '../../domain/convert/plan.ts';
-import { convertedWhole } from '../../domain/convert/result.ts';
+import { isPathWithin } from '../../domain/convert/doubts.ts';
+import type { MachineToConvert } from '../../domain/convert/plan.ts';
+import { convertWholeConfiguration } from '../../domain/convert/result.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { isOpenValue } from '../../domain/drift/open-values.ts';
-import { type Fields, isFields } from '../../domain/fields.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { isPlainObject, type PlainObject } from '../../domain/fields.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import { stringifyDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';
@@ -21,7 +21,7 @@ export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosct
 
 /** Holds the complete configuration of one machine before and after the conversion. */
 interface MachineConversion {
-  readonly machine: ConvertedMachine;
+  readonly machine: MachineToConvert;
   readonly before: Documents;
   readonly after: Documents;
   readonly moved: readonly string[];
@@ -47,16 +47,16 @@ export type ConversionValidator = (one: MachineConversion) => Promise<Validation
 const hasUnknownValue = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.values(value).some(hasUnknownValue)
-    : isOpenValue(value) || isMasked(value);
+    : isValuePlaceholder(value) || isMasked(value);
 
 /** Substitutes a made-up cluster's values for those that are encrypted, in a vault, or set by a template. */
 function withStandInValues(value: unknown, base: unknown, unread: readonly string[], path = ''): unknown {
-  if (!isFields(base)) return value === undefined || hasUnknownValue(value) ? (base ?? value) : value;
-  if (!isFields(value) && value !== undefined && value !== null) return hasUnknownValue(value) ? base : value;
-  const own = isFields(value) ? value : {};
+  if (!isPlainObject(base)) return value === undefined || hasUnknownValue(value) ? (base ?? value) : value;
+  if (!isPlainObject(value) && value !== undefined && value !== null) return hasUnknownValue(value) ? base : value;
+  const own = isPlainObject(value) ? value : {};
   const childPath = (key: string): string => (path === '' ? key : `${path}.${key}`);
   const missing = Object.keys(base).filter((key) =>
-    unread.some((one) => one !== '' && (isWithin(one, childPath(key)) || isWithin(childPath(key), one))),
+    unread.some((one) => one !== '' && (isPathWithin(one, childPath(key)) || isPathWithin(childPath(key), one))),
   );
   const keys = [...new Set([...Object.keys(own), ...missing])];
   return Object.fromEntries(keys.map((key) => [key, withStandInValues(own[key], base[key], unread, childPath(key))]));
@@ -91,7 +91,7 @@ export function createConversionValidator({
   const resultsByText = new Map<string, ReturnType<typeof validateConfiguration>>();
   let bases: Promise<BaseConfigsByRole | null> | undefined;
 
-  async function validate(documents: Documents, { version }: ConvertedMachine) {
+  async function validate(documents: Documents, { version }: MachineToConvert) {
     const talosctl = talosctlFor(version);
     const text = stringifyDocuments(documents.map(({ value }) => value));
     const key = `${talosctl.file}\n${text}`;
@@ -104,13 +104,13 @@ export function createConversionValidator({
       : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
-  async function listErrors(documents: Documents, machine: ConvertedMachine) {
+  async function listErrors(documents: Documents, machine: MachineToConvert) {
     const result = await validate(documents, machine);
     return 'problem' in result ? [] : result;
   }
 
-  const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
-    isFrom('1.14', machine.version) === true &&
+  const isTooOldFor = async (machine: MachineToConvert): Promise<boolean> =>
+    isAtLeastMinor('1.14', machine.version) === true &&
     (await listErrors(versionProbeDocuments, machine)).some((one) => one.isUnknown);
 
   async function fillUnknownValues(one: MachineConversion): Promise<MachineConversion> {
@@ -128,9 +128,9 @@ export function createConversionValidator({
         unread,
       );
       // Some folders also give control plane secrets to workers.
-      return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as Fields };
+      return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
     });
-    const afterOnly = (only: readonly string[]): Documents => convertedWhole(machine, before, only);
+    const afterOnly = (only: readonly string[]): Documents => convertWholeConfiguration(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };
   }
 

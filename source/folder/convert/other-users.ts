@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
-import type { OtherUser } from '../../domain/convert/conversion.ts';
+import type { OldTalosctlReference } from '../../domain/convert/conversion.ts';
 import { compareMinors } from '../../domain/minors.ts';
 import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 
@@ -33,8 +33,8 @@ async function listFilesAt(location: string): Promise<readonly string[]> {
 }
 
 /** Finds the lines in the repository that pin a talosctl too old for the new documents. */
-export async function findOldTalosctlPins(folder: string, minor: string): Promise<readonly OtherUser[]> {
-  const pins: OtherUser[] = [];
+export async function findOldTalosctlPins(folder: string, minor: string): Promise<readonly OldTalosctlReference[]> {
+  const pins: OldTalosctlReference[] = [];
   for (const level of await listFoldersUpToRepoRoot(folder)) {
     const files = await Promise.all(toolPinLocations.map((location) => listFilesAt(path.join(level, location))));
     for (const file of files.flat()) {

@@ -1,6 +1,6 @@
-import type { ConvertedMachine } from '../../domain/convert/plan.ts';
-import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
-import { isFields } from '../../domain/fields.ts';
+import type { MachineToConvert } from '../../domain/convert/plan.ts';
+import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/facts-of.ts';
+import { isPlainObject } from '../../domain/fields.ts';
 import { findRoleInPath } from '../heap/assign.ts';
 import { listPatchesForNode, type PatchFile } from '../patches.ts';
 import type { RunningNode } from '../running.ts';
@@ -8,11 +8,11 @@ import { lastLegacyContract } from './generated-base.ts';
 
 /** Talos refuses etcd and virtual IPs on a worker. */
 function isControlPlaneOnly({ documents }: PatchFile): boolean {
-  const links = valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
+  const links = getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
   return (
-    valueAt(documents, 'v1alpha1', 'cluster', 'etcd') !== undefined ||
+    getDocumentValue(documents, 'v1alpha1', 'cluster', 'etcd') !== undefined ||
     documents.some(({ kind }) => kind === 'Layer2VIPConfig') ||
-    (Array.isArray(links) && links.some((link) => isFields(link) && link.vip))
+    (Array.isArray(links) && links.some((link) => isPlainObject(link) && link.vip))
   );
 }
 
@@ -32,7 +32,7 @@ function isRolePossible(node: RunningNode, patches: readonly PatchFile[]): boole
  */
 export function listPossibleMachines(
   patches: readonly PatchFile[],
-): readonly (RunningNode & Pick<ConvertedMachine, 'name'>)[] {
+): readonly (RunningNode & Pick<MachineToConvert, 'name'>)[] {
   const hosts = new Set(patches.flatMap(({ target }) => (typeof target === 'object' ? (target?.node ?? []) : [])));
   return (['controlplane', 'worker'] as const)
     .flatMap((role) => [

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { valuesByPlace } from '../../domain/convert/doubts.ts';
-import type { ConvertedMachine } from '../../domain/convert/plan.ts';
-import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
+import { listLeafValues } from '../../domain/convert/doubts.ts';
+import type { MachineToConvert } from '../../domain/convert/plan.ts';
+import { assignmentLines, isGuessedAssignment, type NodesByPatch } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
-import { getConfigurationFacts, valueAt } from '../../domain/drift/facts-of.ts';
-import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
+import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/facts-of.ts';
+import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
@@ -33,7 +33,7 @@ export interface SourceFolderOptions extends Pick<RunningCluster, 'ask' | 'readF
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: RenderTools;
   /** These are the assignments of patches to nodes from config.json. */
-  readonly answers?: PatchAnswers | undefined;
+  readonly answers?: NodesByPatch | undefined;
 }
 
 const isOffline = (nodes: SourceFolderOptions['nodes']): nodes is { readonly version: string } => 'version' in nodes;
@@ -48,7 +48,7 @@ function findWriteBlocker({ documents }: ParsedFile, text: string | null): strin
 /** Reads a file as a conversion source, which is writable unless its content prevents that. */
 async function readSourceFile(file: ParsedFile): Promise<SourceFile> {
   if (file.isJsonPatch) {
-    const places = file.documents.flatMap(({ value }) => valuesByPlace(value).map(([place]) => place));
+    const places = file.documents.flatMap(({ value }) => listLeafValues(value).map(([place]) => place));
     return {
       file: file.file,
       path: file.path,
@@ -75,7 +75,7 @@ const createUnreadSource = (file: string): SourceFile => ({
   isUnread: true,
 });
 
-const getNodeName = ({ hostname, address }: MatchedNode): string => hostname ?? address;
+const getNodeName = ({ hostname, address }: NodeToMatch): string => hostname ?? address;
 
 /** Assumes one machine for each configuration. This is used when the cluster is not read. */
 const inferNodes = (entries: readonly FolderConfiguration[], version: string): readonly ConvertedNode[] =>
@@ -107,11 +107,13 @@ async function readFullConfigFolder(
     ...files.filter(isParsedFile).filter(({ documents }) => documents.some(isTalosDocument)),
     ...broken,
   ].filter(({ file }) => !bases.includes(file));
-  const matches = matchNodes(entries, nodes);
+  const matches = matchConfigsToNodes(entries, nodes);
   /** Some folders set the machine type in the file that is merged last, so the token identifies a complete one. */
   const isComplete = (file: string): boolean =>
-    entries.some((one) => one.file === file && valueAt(one.documents, 'v1alpha1', 'machine', 'token') !== undefined);
-  const machines = nodes.flatMap((node): readonly ConvertedMachine[] => {
+    entries.some(
+      (one) => one.file === file && getDocumentValue(one.documents, 'v1alpha1', 'machine', 'token') !== undefined,
+    );
+  const machines = nodes.flatMap((node): readonly MachineToConvert[] => {
     const own = matches.entries[node.address]?.file;
     const found = own === undefined ? (matches.ambiguous[node.address] ?? []) : [own];
     // If several configurations match the node, any of them may be the one that it uses.
@@ -144,7 +146,9 @@ function listAssumptions(
   contract: string,
   { nodes }: SourceFolderOptions,
 ): readonly string[] {
-  const guessed = (assignments?.patches ?? []).filter(isGuessed).map((one) => widenGuessedAssignment(one, patches));
+  const guessed = (assignments?.patches ?? [])
+    .filter(isGuessedAssignment)
+    .map((one) => widenGuessedAssignment(one, patches));
   const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
   return [...(isOffline(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
 }

@@ -1,13 +1,13 @@
-import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts';
+import type { FileToConvert, MachineToConvert } from '../../domain/convert/plan.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import type { MatchedNode } from '../../domain/drift/match-nodes.ts';
+import type { NodeToMatch } from '../../domain/drift/match-nodes.ts';
 
 /** Only the machine itself can report these values. */
-export type ReportedMachineInfo = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
+export type ReportedMachineInfo = Pick<MachineToConvert, 'version' | 'bootsWithUki'>;
 
-export type ConvertedNode = MatchedNode & ReportedMachineInfo;
+export type ConvertedNode = NodeToMatch & ReportedMachineInfo;
 
-export interface SourceFile extends PlannedFile {
+export interface SourceFile extends FileToConvert {
   /** This is null if the source is not a file of its own. */
   readonly path: string | null;
   readonly text: string | null;
@@ -20,7 +20,7 @@ export interface SourceFile extends PlannedFile {
 
 export interface SourceFolder {
   readonly files: readonly SourceFile[];
-  readonly machines: readonly ConvertedMachine[];
+  readonly machines: readonly MachineToConvert[];
   readonly mistakes: readonly FolderFileError[];
   readonly guesses?: readonly string[];
 }

@@ -1,8 +1,8 @@
-import { type Doubt, placesNamed, valuesByPlace } from '../../domain/convert/doubts.ts';
-import type { ConvertedMachine } from '../../domain/convert/plan.ts';
+import { findPathsByFieldNames, listLeafValues, type Uncertainty } from '../../domain/convert/doubts.ts';
+import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { valueAt } from '../../domain/drift/facts-of.ts';
-import { openText } from '../../domain/drift/open-values.ts';
+import { getDocumentValue } from '../../domain/drift/facts-of.ts';
+import { placeholderMarker } from '../../domain/drift/open-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../../text/errors.ts';
 import type { FileTextsByPath, FolderNodeEntry, ParsedToolFolder } from '../forms/form.ts';
@@ -20,7 +20,7 @@ type Documents = readonly ConfigurationDocument[];
 const templateDecidesText = 'a condition, loop or variable in the template decides what it contains';
 
 const listMainDocumentValues = (documents: Documents) =>
-  valuesByPlace(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
+  listLeafValues(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
 
 /** Parses a file that is a single patch, as written. Returns null for other files, such as the tool's main file. */
 function parsePatchTemplate(
@@ -45,9 +45,9 @@ function parsePatchTemplate(
 function listUnknownPaths({ documents, sets, isUnread }: PatchLayer): readonly string[] {
   const isConditional = sets.size > 0 && !isUnread;
   const open = listMainDocumentValues(documents).filter(
-    (one) => isConditional || JSON.stringify(one).includes(openText),
+    (one) => isConditional || JSON.stringify(one).includes(placeholderMarker),
   );
-  return [...placesNamed(sets), ...open.map(([path]) => path)];
+  return [...findPathsByFieldNames(sets), ...open.map(([path]) => path)];
 }
 
 const explainUnknownLayer = ({ isUnread, unreadReason }: PatchLayer): string =>
@@ -83,7 +83,7 @@ function layerToSource(
   const fixed = isEncrypted ? 'the file is encrypted with SOPS' : renderedByText(program);
   const own = { ...hidden, isByHand: true, fixed, escapesDollars };
   if (isUnread && sets.has('op') && sets.has('path'))
-    return { ...own, file: `${file}, JSON patch`, ...jsonPatchSourceFields(placesNamed(sets)) };
+    return { ...own, file: `${file}, JSON patch`, ...jsonPatchSourceFields(findPathsByFieldNames(sets)) };
   const original = files.get(file);
   const certain = getCertainSegments(file, form);
   const written = original === undefined || isUnread ? null : parsePatchTemplate(original, own, certain);
@@ -131,7 +131,7 @@ const talhelperFieldPaths: readonly (readonly [ToolSetting, string])[] = [
 ];
 
 function buildTalhelperSource({ name, own }: FolderNodeEntry): SourceFile {
-  const warning: Doubt = {
+  const warning: Uncertainty = {
     places: talhelperFieldPaths.filter(([subject]) => own[subject]).map(([, path]) => path),
     reason: 'talhelper also sets this, from the fields of the node',
   };
@@ -141,7 +141,7 @@ function buildTalhelperSource({ name, own }: FolderNodeEntry): SourceFile {
 
 /** A patch may also set the machine type, but only a complete configuration has the machine token. */
 const isCompleteConfig = ({ documents, uncertainties = [] }: SourceFile): boolean =>
-  valueAt(documents, 'v1alpha1', 'machine', 'token') !== undefined ||
+  getDocumentValue(documents, 'v1alpha1', 'machine', 'token') !== undefined ||
   uncertainties.some(({ places }) => places.includes('machine.token'));
 
 /** A tool's folder is never written to, so the user makes all changes in it by hand. */
@@ -163,7 +163,7 @@ export async function readToolFolder(
     return (await base)[role ?? 'controlplane'];
   }
 
-  const machines: ConvertedMachine[] = [];
+  const machines: MachineToConvert[] = [];
   for (const node of form.nodes) {
     const layers = node.layers.map((layer) => layerToSource(layer, files, form, node));
     const own = [

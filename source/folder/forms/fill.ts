@@ -1,4 +1,4 @@
-import { openText } from '../../domain/drift/open-values.ts';
+import { placeholderMarker } from '../../domain/drift/open-values.ts';
 import { evaluateCondition, type TemplateValue } from './conditions.ts';
 
 /** Maps the names that a template uses, e.g. ".Node.Host" or "GATEWAY", to their values. */
@@ -6,7 +6,7 @@ export type TemplateVariables = ReadonlyMap<string, TemplateValue>;
 
 /** Holds a template rendered as far as possible without its tool. Both texts keep the template's line numbers. */
 export interface FilledTemplate {
-  /** Values that only the tool knows are replaced with `openText`. */
+  /** Values that only the tool knows are replaced with `placeholderMarker`. */
   readonly text: string;
   /** This holds the parts that may or may not apply: loops, and conditions that cannot be evaluated. */
   readonly left: string;
@@ -17,10 +17,10 @@ export interface FilledTemplate {
 /** Removes everything but the line breaks, so that the following lines keep their numbers. */
 export const keepLineBreaks = (text: string): string => text.replace(/[^\n]/g, '');
 
-/** Replaces `$NAME` and `${NAME}`, and turns `$$` into `$`. An unknown variable becomes `openText`. */
+/** Replaces `$NAME` and `${NAME}`, and turns `$$` into `$`. An unknown variable becomes `placeholderMarker`. */
 export const fillVariables = (text: string, names: ReadonlyMap<string, string>): string =>
   text.replace(/\$\$|\$\{(\w+)(?::?-[^}]*)?\}|\$([A-Za-z_]\w*)/g, (all: string, name?: string, bare?: string) =>
-    all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? openText),
+    all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? placeholderMarker),
   );
 
 const templateCommentPattern = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
@@ -92,19 +92,19 @@ function getBlockScalarIndent(before: string, after: string): string | null {
 /** If a block starts inside a YAML value and only the tool knows the result, this marks that value as unknown. */
 function markValueUnknown(text: string, applies: boolean | null, before: string, after: string): string {
   const isInLine = /\S/.test(text.slice(text.lastIndexOf('\n') + 1));
-  if (isInLine) return applies === null ? text + openText : text;
+  if (isInLine) return applies === null ? text + placeholderMarker : text;
   // The tool's settings decide whether a statement leaves an empty line in a multi-line string.
   const indentation = getBlockScalarIndent(before, after);
-  return indentation === null ? text : text.replace(/ *$/, indentation) + openText;
+  return indentation === null ? text : text.replace(/ *$/, indentation) + placeholderMarker;
 }
 
 const detectTagLanguage = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');
 
-/** Replaces `{{ NAME }}` with its value. Any other expression becomes `openText`. */
+/** Replaces `{{ NAME }}` with its value. Any other expression becomes `placeholderMarker`. */
 const fillExpressions = (text: string, names: TemplateVariables): string =>
   text.replace(/\{\{-?([\s\S]*?)-?\}\}/g, (all, name: string) => {
     const value = names.get(name.trim());
-    return value === undefined || typeof value === 'object' ? openText + keepLineBreaks(all) : String(value);
+    return value === undefined || typeof value === 'object' ? placeholderMarker + keepLineBreaks(all) : String(value);
   });
 
 /** A segment is the text of a template up to the next statement or the end. */

@@ -1,4 +1,4 @@
-import type { FolderFileError, FolderNote, FolderPlace } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError, FolderLocation, FolderNote } from '../../domain/drift/drift-state.ts';
 import type { RunningVersions } from '../../domain/drift/node-drift.ts';
 import type { PatchDestination } from '../written-values.ts';
 import type { PatchLayer, ToolSetting } from './layer.ts';
@@ -7,7 +7,7 @@ import type { PatchLayer, ToolSetting } from './layer.ts';
 export type FileTextsByPath = ReadonlyMap<string, string>;
 
 /** Records where the tool's own fields set each subject for a machine. */
-export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderPlace | undefined>>>;
+export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderLocation | undefined>>>;
 
 export interface FolderNodeEntry {
   readonly name: string;
@@ -19,7 +19,7 @@ export interface FolderNodeEntry {
   readonly role: 'controlplane' | 'worker' | null;
   /** If true, the entry stands for all machines of its role. */
   readonly isForRole?: boolean;
-  readonly place: FolderPlace;
+  readonly place: FolderLocation;
   /** These are the requested versions and schematic. A value is null if it cannot be read. */
   readonly wanted: RunningVersions;
   /** The layers are in the order in which they apply, so the last one wins. */

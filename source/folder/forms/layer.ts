@@ -1,8 +1,8 @@
-import type { ConfigurationDocument, Difference } from '../../domain/drift/difference.ts';
+import type { ConfigDifference, ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
-import { isOpenValue } from '../../domain/drift/open-values.ts';
+import { getDesiredVersions, type RunningVersions } from '../../domain/drift/node-drift.ts';
+import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import {
   createLazyLineFinder,
@@ -94,9 +94,9 @@ type LayerContent = Pick<PatchLayer, 'documents' | 'sets'>;
 /** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
 function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVersions> {
   const { installImage, kubeletImage } = getConfigurationFacts(documents);
-  const { talos, schematic, kubernetes } = wantedBy(documents);
+  const { talos, schematic, kubernetes } = getDesiredVersions(documents);
   const isHidden = (image: string | null, holder: string): boolean =>
-    image === null ? sets.has('image') && sets.has(holder) : isOpenValue(image);
+    image === null ? sets.has('image') && sets.has(holder) : isValuePlaceholder(image);
   const installer = isHidden(installImage, 'install') ? { talos: null, schematic: null } : { talos, schematic };
   const kubelet = { kubernetes: isHidden(kubeletImage, 'kubelet') ? null : kubernetes };
   return {
@@ -146,7 +146,7 @@ const getImageTag = (value: unknown): string | null =>
   typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null;
 
 /** Returns the tool setting that a difference concerns, or null if only a patch can set it. */
-export function findToolSetting({ kind, path, folder, node }: Difference): ToolSetting | null {
+export function findToolSetting({ kind, path, folder, node }: ConfigDifference): ToolSetting | null {
   const fieldKey = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
   if (installerPathPattern.test(fieldKey)) return getImageTag(folder) === getImageTag(node) ? 'schematic' : 'talos';
   return settingPatterns.find(([pattern]) => pattern.test(fieldKey))?.[1] ?? null;

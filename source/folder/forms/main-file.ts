@@ -1,5 +1,5 @@
-import type { FolderFileError, FolderPlace } from '../../domain/drift/drift-state.ts';
-import { isOpenValue } from '../../domain/drift/open-values.ts';
+import type { FolderFileError, FolderLocation } from '../../domain/drift/drift-state.ts';
+import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
 import { createLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { fillTemplate, fillVariables, parseVariables } from './fill.ts';
 import type { FileTextsByPath } from './form.ts';
@@ -17,7 +17,7 @@ export interface ToolMainFile {
   text(...path: YamlPath): string | null;
   list(...path: YamlPath): readonly unknown[];
   /** Returns where the value at this path is defined, which may be in a variables file. Returns undefined if unset. */
-  place(...path: YamlPath): FolderPlace | undefined;
+  place(...path: YamlPath): FolderLocation | undefined;
   /** Returns the patch at this path, which is either a string or inline YAML. */
   patch(...path: YamlPath): PatchLayer;
   /** Substitutes the variables in a text. */
@@ -36,7 +36,9 @@ export function readMainFile(files: FileTextsByPath, file: string, variables: re
       [...parseVariables(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
     );
   const definitions = new Map(known);
-  const names = new Map(known.filter(([, { value }]) => !isOpenValue(value)).map(([key, { value }]) => [key, value]));
+  const names = new Map(
+    known.filter(([, { value }]) => !isValuePlaceholder(value)).map(([key, { value }]) => [key, value]),
+  );
   const fill = (text: string): string => (variables === null ? text : fillVariables(text, names));
   const text = fill(original);
   const lines = original.split('\n');
@@ -54,7 +56,7 @@ export function readMainFile(files: FileTextsByPath, file: string, variables: re
     text(...path) {
       const value = at(...path);
       const isText = typeof value === 'string' || typeof value === 'number';
-      return isText && value !== '' && !isOpenValue(value) ? String(value) : null;
+      return isText && value !== '' && !isValuePlaceholder(value) ? String(value) : null;
     },
     list(...path) {
       const value = at(...path);

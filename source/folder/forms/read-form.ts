@@ -1,15 +1,15 @@
 import path from 'node:path';
-import type { Difference } from '../../domain/drift/difference.ts';
+import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {
   FolderConfiguration,
+  FolderLocation,
   FolderNote,
-  FolderPlace,
   FolderReading,
-  MissingPart,
+  PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { deletionsIn, withOpenFields } from '../../domain/drift/layers.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { listDeletions, withPlaceholderFields } from '../../domain/drift/layers.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running.ts';
 import { allowProgramRemedy, createEmptyEntry, errorToMissingPart, findLineInPatch } from '../whole.ts';
 import type { FolderSourceLocator } from '../written-values.ts';
@@ -25,12 +25,12 @@ import {
   wouldPromptUser,
 } from './render-form.ts';
 
-const formatLocation = ({ file, line }: FolderPlace): string => `${file}:${line}`;
+const formatLocation = ({ file, line }: FolderLocation): string => `${file}:${line}`;
 
 /** Locates a difference in the last patch that has the field, else in the tool's own field, else at the machine's entry. */
 const createDifferenceLocator =
   (node: FolderNodeEntry) =>
-  (difference: Difference): FolderPlace => {
+  (difference: ConfigDifference): FolderLocation => {
     for (const layer of node.layers.toReversed()) {
       const line = findLineInPatch(layer, difference);
       if (line !== null) return { file: layer.file, line };
@@ -46,7 +46,7 @@ const getShortHostname = ({ name }: FolderNodeEntry): string =>
 /** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
 const getCertainLayers = ({ layers }: FolderNodeEntry): FolderConfiguration['layers'] =>
   layers.map(({ documents }, index) =>
-    withOpenFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
+    withPlaceholderFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
   );
 
 /** Returns the fields that patches may set beyond their readable parts, unless a patch is entirely unreadable. */
@@ -102,7 +102,7 @@ function buildFolderEntries(
   form: ParsedToolFolder,
   outputs: readonly RenderOutput[],
   running: readonly RunningNode[],
-  missing: MissingPart,
+  missing: PartialReadReason,
 ): ToolFolderEntries {
   // A template for a role that the cluster does not have, e.g. workers, is not reported as a missing node.
   const used = form.nodes.filter(
@@ -125,7 +125,7 @@ function buildFolderEntries(
           ...getConfigurationFacts(output.documents),
           documents: output.documents,
           ...origin,
-          deletes: deletionsIn(node.layers.flatMap(({ documents }) => documents)),
+          deletes: listDeletions(node.layers.flatMap(({ documents }) => documents)),
         }
       : {
           ...createEmptyEntry(origin),
@@ -164,7 +164,7 @@ const emptyRenderResult: RenderResult = { outputs: [], mistakes: [] };
 
 /** Explains why the folder's tool is not run now. */
 interface RenderBlocker {
-  readonly missing: MissingPart;
+  readonly missing: PartialReadReason;
   readonly notes: readonly FolderNote[];
   /** This is the tool's command, set if it only lacks the user's permission. */
   readonly asks?: readonly string[];
@@ -196,10 +196,10 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   }
   if (options.isWanted() || !wouldPromptUser(job, options)) return null;
   const blocker = 'may ask for a password or a fingerprint, so it is not run in the background';
-  return createRenderBlocker(form, blocker, `Press ${userKey('refresh', 'r')} to run it.`);
+  return createRenderBlocker(form, blocker, `Press ${actionKeyLabel('refresh', 'r')} to run it.`);
 }
 
-function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderResult['mistakes']): MissingPart {
+function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderResult['mistakes']): PartialReadReason {
   const [name = ''] = program.command;
   if (mistake) return errorToMissingPart(mistake);
   return {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
-import { type Fields, isFields } from '../../domain/fields.ts';
+import { isPlainObject, type PlainObject } from '../../domain/fields.ts';
 
 /** The Image Factory writes a schematic's fields in this order. */
 const schematicFieldOrder = [
@@ -24,7 +24,7 @@ const isPlainScalar = (value: unknown): boolean =>
   !/^(true|false|yes|no|on|off|null|[yn])$/i.test(value);
 
 /** Returns null if any field is unknown, and undefined if no fields remain. */
-function normalizeFields(fields: Fields): unknown {
+function normalizeFields(fields: PlainObject): unknown {
   const entries = Object.entries(fields)
     .map(([key, one]) => [key, schematicFieldOrder.includes(key) ? normalizeValue(one) : null] as const)
     .filter(([, one]) => one !== undefined);
@@ -34,7 +34,7 @@ function normalizeFields(fields: Fields): unknown {
 
 /** Returns the value as the factory writes it: undefined if it is omitted, and null if that is unknown. */
 function normalizeValue(value: unknown): unknown {
-  if (isFields(value)) return normalizeFields(value);
+  if (isPlainObject(value)) return normalizeFields(value);
   if (Array.isArray(value) && value.length > 0) return value.every(isPlainScalar) ? value : null;
   if (isPlainScalar(value)) return value;
   if (value === true) return true;
@@ -43,8 +43,11 @@ function normalizeValue(value: unknown): unknown {
 
 /** Computes the Image Factory's ID for a schematic, a hash of its text. Returns null if it has unknown fields. */
 export function computeSchematicId(schematic: unknown): string | null {
-  const normalized = isFields(schematic) ? normalizeFields(schematic) : null;
+  const normalized = isPlainObject(schematic) ? normalizeFields(schematic) : null;
   if (normalized === null) return null;
-  const text = stringify({ customization: {}, ...(normalized as Fields) }, { indent: 4, lineWidth: 0, sortMapEntries });
+  const text = stringify(
+    { customization: {}, ...(normalized as PlainObject) },
+    { indent: 4, lineWidth: 0, sortMapEntries },
+  );
   return createHash('sha256').update(text).digest('hex');
 }

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { isOpenValue } from '../../domain/drift/open-values.ts';
-import { emptySchematic, parseImage, parseInstallerName } from '../../domain/image-reference.ts';
+import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { parseImage, parseInstallerName, vanillaSchematicId } from '../../domain/image-reference.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill.ts';
 import {
@@ -110,7 +110,7 @@ function getNodeSchematicId({ field }: NodeEntry): string | null {
   const image = parseImage(String(field('talosImageURL') ?? ''));
   if (image) return parseInstallerName(image)?.schematic ?? null;
   const schematic = field('schematic');
-  return schematic === undefined ? emptySchematic : computeSchematicId(schematic);
+  return schematic === undefined ? vanillaSchematicId : computeSchematicId(schematic);
 }
 
 function locateToolFields({ main, path, group }: NodeEntry): ToolFieldLocations {
@@ -135,7 +135,7 @@ function locateToolFields({ main, path, group }: NodeEntry): ToolFieldLocations 
 /** A variable may hide the domain of a host name, or all of it. */
 function getNodeName({ main, path }: NodeEntry): string {
   const [label] = String(main.at(...path, 'hostname') ?? '').split('.');
-  const short = label && !isOpenValue(label) ? label : null;
+  const short = label && !isValuePlaceholder(label) ? label : null;
   return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
 }
 

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { isOpenValue } from '../../domain/drift/open-values.ts';
+import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
 import { parseRoleName, type TemplateValue } from './conditions.ts';
 import { fillTemplate, parseVariables, type TemplateVariables } from './fill.ts';
 import {
@@ -104,7 +104,7 @@ function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all,
   const id = getFileStem(file);
   const { hostname, addresses } = getConfigurationFacts(readTemplateLayer(all, file, stated).documents);
   return {
-    name: hostname === null || isOpenValue(hostname) ? id : hostname,
+    name: hostname === null || isValuePlaceholder(hostname) ? id : hostname,
     id,
     addresses: isIP(id) === 0 ? addresses : [...new Set([id, ...addresses])],
     role,
@@ -156,7 +156,7 @@ function readTemplateFolder(files: FileTextsByPath): ParsedToolFolder | null {
   const forAll = [...rest.filter((file) => rest.length === 1 && isCompleteConfig(textOf(file))), ...named];
   const variables = new Map(
     [...parseVariables(textOf('.env'))].flatMap(([name, { value }]) =>
-      isOpenValue(value) ? [] : [[`ENV.${name}`, value] as const],
+      isValuePlaceholder(value) ? [] : [[`ENV.${name}`, value] as const],
     ),
   );
   const all = { files, variables, forAll, forRoles, unclear: rest.filter((file) => !forAll.includes(file)) };

@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { emptySchematic } from '../../domain/image-reference.ts';
+import { vanillaSchematicId } from '../../domain/image-reference.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { TemplateValue } from './conditions.ts';
 import { fillTemplate, type TemplateVariables } from './fill.ts';
@@ -62,7 +62,7 @@ function readFolderLayers(files: FileTextsByPath, folder: string, names: Templat
 
 /** The value is either an ID or "@" followed by the path of a schematic file. */
 function resolveSchematicId(files: FileTextsByPath, written: string | null, names: TemplateVariables): string | null {
-  if (written === null) return emptySchematic;
+  if (written === null) return vanillaSchematicId;
   if (!written.startsWith('@')) return written;
   const file = written.slice(1).replace(/^\.\//, '');
   const text = files.get(file) ?? '';

@@ -1,10 +1,10 @@
 import path from 'node:path';
-import type { AssignedBy, Assignment, PatchAnswers, PatchNodes } from '../../domain/drift/assignment.ts';
+import type { AssignmentSource, NodesByPatch, PatchAssignment, PatchNodes } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { withLayers } from '../../domain/drift/layers.ts';
-import { firstLabel } from '../../domain/drift/match-nodes.ts';
+import { withPatchLayers } from '../../domain/drift/layers.ts';
+import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
 import { getShortNodeName, hasRunningNodeName, type RunningNode } from '../running.ts';
@@ -12,18 +12,18 @@ import { withoutSopsMetadata } from '../sops.ts';
 import type { PatchCall } from './recipes.ts';
 
 type LoosePatch = Pick<ParsedFile, 'file' | 'path' | 'documents'>;
-type PatchMatch = Omit<Assignment, 'file'>;
+type PatchMatch = Omit<PatchAssignment, 'file'>;
 type Role = 'controlplane' | 'worker';
 
 export interface AssignmentEvidence {
-  readonly answers: PatchAnswers;
+  readonly answers: NodesByPatch;
   readonly calls: readonly PatchCall[];
   readonly nodes: readonly RunningNode[];
   /** Maps each node's address to its running configuration. */
   readonly running: ReadonlyMap<string, readonly ConfigurationDocument[]>;
 }
 
-const createMatch = (nodes: PatchNodes, kind: Exclude<AssignedBy['kind'], 'recipe'>): PatchMatch => ({
+const createMatch = (nodes: PatchNodes, kind: Exclude<AssignmentSource['kind'], 'recipe'>): PatchMatch => ({
   nodes,
   by: { kind },
 });
@@ -48,7 +48,7 @@ const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const { hostname, addresses } = getConfigurationFacts(documents);
-  const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
+  const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? getShortHostname(hostname) : null;
   if (name !== null && nodes.some((node) => hasRunningNodeName(node, name))) return createMatch([name], 'hostname');
   const steps = splitPatchPath(file).filter((step) => parseGroupName(step) === null);
   const matching = nodes.filter((node) => steps.some((step) => hasRunningNodeName(node, step)));
@@ -155,7 +155,7 @@ function matchByRole(patch: LoosePatch): PatchMatch | null {
 function matchByRunningConfig({ documents }: LoosePatch, { nodes, running }: AssignmentEvidence): PatchMatch | null {
   const having = nodes.filter(({ address }) => {
     const own = running.get(address);
-    const patched = own && withLayers(own, [withoutSopsMetadata(documents)]);
+    const patched = own && withPatchLayers(own, [withoutSopsMetadata(documents)]);
     return own && patched && compareConfigurations(patched, own, () => null).length === 0;
   });
   const [first] = having;
@@ -195,7 +195,10 @@ function assignPatch(patch: LoosePatch, uses: readonly PatchUse[], evidence: Ass
 }
 
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */
-export function assignPatches(patches: readonly LoosePatch[], evidence: AssignmentEvidence): readonly Assignment[] {
+export function assignPatches(
+  patches: readonly LoosePatch[],
+  evidence: AssignmentEvidence,
+): readonly PatchAssignment[] {
   const uses = evidence.calls.flatMap((call) => listPatchUses(call, patches, evidence.nodes));
   const answered = Object.keys(evidence.answers);
   const ordered = patches.map((patch) => {

@@ -1,6 +1,6 @@
-import { isGuessed } from '../../domain/drift/assignment.ts';
+import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
-import { matchNodes } from '../../domain/drift/match-nodes.ts';
+import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { toFileWithProblem } from '../plain.ts';
 import type { FileReadResult } from '../read-files.ts';
 import { hasRunningNodeName } from '../running.ts';
@@ -18,10 +18,10 @@ export async function applyAdjacentPatches(
 ): Promise<FolderEntries> {
   const patches = findPatchFiles(files).filter((one) => !whole.entries.some(({ file }) => file === one.file));
   const known = (await resolveAssignments(folder, patches.map(toFileWithProblem), options, signal)).filter(
-    (one) => !isGuessed(one),
+    (one) => !isGuessedAssignment(one),
   );
   const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
-  const matches = matchNodes(whole.entries, nodes).entries;
+  const matches = matchConfigsToNodes(whole.entries, nodes).entries;
   const hasOwn = known.some((one) => typeof one.nodes !== 'string');
   const nodeByEntry = new Map<FolderConfiguration, (typeof nodes)[number] | undefined>();
   for (const entry of whole.entries) {

@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { type Assignment, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
+import { isGuessedAssignment, type NodesByPatch, type PatchAssignment } from '../../domain/drift/assignment.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { isFields } from '../../domain/fields.ts';
+import { isPlainObject } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
 import { mayHavePatches, type PatchFile, parsePatchTarget } from '../patches.ts';
 import {
@@ -27,8 +27,9 @@ const talosClusterFieldPattern =
 function isPatchDocument(document: ConfigurationDocument): boolean {
   const { apiVersion, kind, machine, cluster } = document.value;
   if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
-  const isCluster = isFields(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));
-  const isMachine = isFields(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
+  const isCluster = isPlainObject(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));
+  const isMachine =
+    isPlainObject(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
   return isTalosDocument(document) && (isMachine || isCluster);
 }
 
@@ -48,15 +49,15 @@ export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readF
   /** If true, a patch whose nodes are only guessed counts for its whole role, unless the nodes show which have it. */
   readonly isCautious?: boolean;
   /** These are the patch assignments for this folder from config.json. */
-  readonly answers: PatchAnswers;
+  readonly answers: NodesByPatch;
 }
 
 /** If a patch's nodes are only guessed, this assigns it to all nodes that fit its machine.type. */
 export function widenGuessedAssignment(
-  one: Assignment,
+  one: PatchAssignment,
   patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
-): Assignment {
-  if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
+): PatchAssignment {
+  if (!isGuessedAssignment(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
   const { role } = getConfigurationFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
@@ -73,12 +74,12 @@ export async function resolveAssignments(
   patches: Parameters<typeof assignPatches>[0],
   { answers, nodes, readFromNodes }: LooseFilesOptions,
   signal: AbortSignal,
-): Promise<readonly Assignment[]> {
+): Promise<readonly PatchAssignment[]> {
   const isAnswered = patches.every(({ file }) => Object.hasOwn(answers, file));
   const calls = isAnswered ? [] : await readPatchCalls(folder, signal);
   const evidence = { answers, nodes, calls, running: new Map() };
   const first = assignPatches(patches, evidence);
-  if (!readFromNodes || !first.some(isGuessed)) return first;
+  if (!readFromNodes || !first.some(isGuessedAssignment)) return first;
   return assignPatches(patches, { ...evidence, running: await readFromNodes(signal) });
 }
 

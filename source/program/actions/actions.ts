@@ -1,5 +1,5 @@
-import { noChoices } from '../../domain/preflight/plan.ts';
-import { releases } from '../../domain/releases.ts';
+import { defaultUpgradeChoices } from '../../domain/preflight/plan.ts';
+import { builtInReleases } from '../../domain/releases.ts';
 import { createActions } from '../../state/actions/actions.ts';
 import { type ActionOptions, actionLimits } from '../../state/actions/options.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
@@ -30,8 +30,8 @@ export function openActions(
       planInput(
         store.getState(),
         surveyStore.getState(),
-        { ...noChoices, drainTimeout: settings.upgrade.drainTimeout },
-        releases,
+        { ...defaultUpgradeChoices, drainTimeout: settings.upgrade.drainTimeout },
+        builtInReleases,
         Date.now(),
       ),
     // These modules are imported lazily, because TLS and HTTP are not needed until now.

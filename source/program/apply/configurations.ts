@@ -1,9 +1,9 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
-import { programFor } from '../../domain/preflight/planned-commands.ts';
-import type { UpgradeSurvey } from '../../domain/preflight/survey.ts';
+import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
+import type { KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createCheck } from '../../state/apply/make-change.ts';
@@ -20,7 +20,7 @@ import { forget } from './edit-session.ts';
 interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
   /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
-  readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<UpgradeSurvey>;
+  readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
 }
 
 export interface OpenConfigurations {
@@ -53,16 +53,16 @@ export function openConfigurations(
     checkText: createCheck({
       run: runLocalProgram,
       programFor(talosVersion) {
-        const { path, minor, version } = programFor(talosVersion, surveyStore.getState().cluster.programs);
+        const { path, minor, version } = chooseTalosctl(talosVersion, surveyStore.getState().cluster.programs);
         const own = { file: path, leadingArguments: [], environment: {} };
-        return { talosctl: minor === null ? program : own, version: lastValue(version) };
+        return { talosctl: minor === null ? program : own, version: getLastValue(version) };
       },
     }),
     readFolder: async (state, signal) => (await folder()).read(runningCluster(state, engine), signal),
     async editedText(address, kept) {
       const edited = await configurationFromEdit(fileFor(address), kept);
       if ('text' in edited) return { ...edited, notes: [] };
-      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${userKey('edit', 'E')}` };
+      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${actionKeyLabel('edit', 'E')}` };
     },
   });
   async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {

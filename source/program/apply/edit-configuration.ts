@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { getHostEnvironment } from '../../config/paths.ts';
 import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { pendingOn } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
@@ -41,7 +41,7 @@ export function editFileFor(
   { clusterName, context }: Pick<ClusterState, 'clusterName' | 'context'>,
   name: string,
 ): string {
-  const cluster = toFileNamePart(lastValue(clusterName) ?? context);
+  const cluster = toFileNamePart(getLastValue(clusterName) ?? context);
   return path.join(stateFolder, 'edits', cluster, `${toFileNamePart(name)}.yaml`);
 }
 
@@ -104,7 +104,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     }
     const start = startFrom(configurations);
     const version = state.nodes.byId[address]?.facts.version;
-    return 'problem' in start ? start : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
+    return 'problem' in start ? start : { ...start, platform: (version && getLastValue(version)?.platform) ?? null };
   }
 
   /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */

@@ -1,7 +1,7 @@
 import { getHostEnvironment } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
+import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
 import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
@@ -51,7 +51,7 @@ export function openCertificate(
       const node = renewal.controlPlane();
       const via = endpoint ?? endpoints[0];
       if (node === null || via === undefined || roles === null) return null;
-      const command = newTalosconfigCommand(roles, newFile);
+      const command = buildConfigNewArgs(roles, talosconfigPlaceholder);
       return { program: settings.talosctlPath, command, endpoint: via, node };
     },
     renew: renewal.start,

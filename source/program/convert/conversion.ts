@@ -1,11 +1,11 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { changedIn } from '../../domain/convert/conversion.ts';
+import { listChangedFiles } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { counted } from '../../domain/words.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
@@ -26,7 +26,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     const boot = open.get(nodeName(node));
     const comparison = store.getState().nodes[node.address];
     const hasNewForm = comparison?.kind === 'compared' && !comparison.oldForm;
-    const isReady = lastValue(node.facts.machineStatus)?.ready === true;
+    const isReady = getLastValue(node.facts.machineStatus)?.ready === true;
     return boot !== undefined && boot !== getBootMarker(node) && isReady && hasNewForm;
   }
 
@@ -76,7 +76,7 @@ export function openConversions(
 
   const hasNewTalos = (): boolean =>
     selectNodes(engine.store.getState().nodes).some(
-      ({ facts }) => isFrom('1.14', lastValue(facts.version)?.talosVersion ?? null) === true,
+      ({ facts }) => isAtLeastMinor('1.14', getLastValue(facts.version)?.talosVersion ?? null) === true,
     );
 
   async function plan(isQuick: boolean): Promise<OpenConversion> {
@@ -98,7 +98,7 @@ export function openConversions(
     const byHand = shown?.files.filter((file) => file.byHand !== null).length ?? 0;
     // The folder may have changed in the meantime.
     if (folder !== lastFolder) return;
-    store.setState({ oldForm: shown && { files: changedIn(shown).length, byHand } });
+    store.setState({ oldForm: shown && { files: listChangedFiles(shown).length, byHand } });
   }
 
   const endings = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.look())];
@@ -116,19 +116,21 @@ export function openConversions(
       isOpen = false;
     },
     async find() {
-      const { conversionLines, keptLine, warningLines } = await import('../../domain/convert/lines.ts');
+      const { conversionLines, backupNoticeLines, conversionWarningLines } = await import(
+        '../../domain/convert/lines.ts'
+      );
       try {
         const opened = await plan(false);
         const { shown } = opened;
-        if (changedIn(shown).length === 0)
+        if (listChangedFiles(shown).length === 0)
           return `no file can be converted; run: ${talosTuiLine('convert', '--dry-run')}`;
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
         // The page may be longer than the screen, so warnings about what cannot be undone come first.
         const warnings = [
           ...shown.unread.map((reason) => `! ${reason}`),
-          ...warningLines(shown),
-          ...keptLine(shown, copied),
+          ...conversionWarningLines(shown),
+          ...backupNoticeLines(shown, copied),
         ].map((text) => ({ kind: 'warning', text }) as const);
         const lines = [...warnings, ...conversionLines(shown)];
         store.setState({ conversion: lines.map(({ kind, text }) => ({ kind, text: sanitizeText(text) })) });
@@ -149,8 +151,8 @@ export function openConversions(
       proofs.expect(opened.shown.machines.filter(({ refused }) => refused === null).map(({ name }) => name));
       store.setState({ oldForm: null });
       void read();
-      const files = counted(changedIn(opened.shown).length, 'file');
-      return `${files} written; apply to one node first (${userKey('apply', 'A')}), then reboot it`;
+      const files = pluralize(listChangedFiles(opened.shown).length, 'file');
+      return `${files} written; apply to one node first (${actionKeyLabel('apply', 'A')}), then reboot it`;
     },
   };
 }

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
-import { type Conversion, changedIn, type ShownConversion } from '../../domain/convert/conversion.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { type Conversion, type ConversionReport, listChangedFiles } from '../../domain/convert/conversion.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { programFor } from '../../domain/preflight/planned-commands.ts';
+import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import { type ConvertTools, convertFolder } from '../../folder/convert/convert-folder.ts';
 import { findOldTalosctlPins } from '../../folder/convert/other-users.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
@@ -33,7 +33,7 @@ async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type Machines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ShownConversion, 'unread'>;
+type Machines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ConversionReport, 'unread'>;
 
 /** Reads how the nodes boot. Nodes that do not respond are omitted. */
 async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
@@ -47,7 +47,7 @@ async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord
 async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<Machines> {
   const state = engine.store.getState();
   const records = selectNodes(state.nodes);
-  const getVersion = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+  const getVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
   const security = await readSecurity(engine, records, signal);
   return {
     ...runningCluster(state, engine),
@@ -79,14 +79,14 @@ function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omi
     signal,
     publicKeyOf: getCertificatePublicKey,
     talosctlFor(talos) {
-      const { path, minor } = programFor(talos, programs);
+      const { path, minor } = chooseTalosctl(talos, programs);
       return minor === null ? program : { file: path, leadingArguments: [], environment: {} };
     },
   };
 }
 
 export interface OpenConversion {
-  readonly shown: ShownConversion;
+  readonly shown: ConversionReport;
   /** Returns the files to be changed whose current content is not in the last commit. */
   uncommitted(): Promise<readonly string[]>;
   /**
@@ -140,7 +140,7 @@ export async function openConversion(
     tools: { talosctl: tools.talosctlFor(version), run: tools.run, signal },
   });
   const conversion = await convertFolder(source, only, { ...tools, isQuick });
-  const changes = changedIn(conversion).flatMap(({ change }) => change ?? []);
+  const changes = listChangedFiles(conversion).flatMap(({ change }) => change ?? []);
   const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, '1.14') : [];
   return {
     shown: { ...conversion, folder, others, unread: users.unread },

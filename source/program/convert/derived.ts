@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
 import { makePrivateFolder, replaceFileAtomically } from '../../config/private-file.ts';
-import { comparedTypes, type DerivedResource, derivedFrom } from '../../domain/convert/derived.ts';
+import { comparedResourceLabels, type DerivedResource, extractDerivedValues } from '../../domain/convert/derived.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { Reading } from '../../talosctl/reading.ts';
@@ -26,7 +26,7 @@ const recordSchema = z.object({
 export type DerivedRecord = z.infer<typeof recordSchema>;
 
 const getBaselinePath = (stateFolder: string, node: NodeRecord): string | null => {
-  const id = lastValue(node.facts.identity);
+  const id = getLastValue(node.facts.identity);
   return id && path.join(stateFolder, 'before-convert', `${id.replace(/[^\w-]/g, '_')}.json`);
 };
 
@@ -57,7 +57,7 @@ const digestFor =
   ({ address, facts }: NodeRecord) =>
   (secret: string): string =>
     createHash('sha256')
-      .update(`${lastValue(facts.identity) ?? address} ${secret}`)
+      .update(`${getLastValue(facts.identity) ?? address} ${secret}`)
       .digest('hex')
       .slice(0, 16);
 
@@ -92,7 +92,7 @@ export async function readDerived(
       ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
       : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
   });
-  for (const type of Object.keys(comparedTypes)) {
+  for (const type of Object.keys(comparedResourceLabels)) {
     if (good.length === 0) break;
     const wanted = { part: 'derived', words: [type] } as const;
     keep(
@@ -100,7 +100,7 @@ export async function readDerived(
       (address, value) => {
         const [before, digest] = [results.get(address), digests.get(address)];
         if (!before || !('derived' in before) || !digest) return null;
-        const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
+        const own = extractDerivedValues(type, (value ?? []) as readonly DerivedResource[], digest);
         return { ...before, derived: { ...before.derived, ...own } };
       },
     );

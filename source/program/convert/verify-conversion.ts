@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { diffDerivedValues } from '../../domain/convert/derived.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import type { Engine } from '../engine.ts';
@@ -47,7 +47,7 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
       : notProven(`${name}: ${next}`);
   }
   const lines = [
-    `${name}: ${counted(changes.length, 'value')} not as on ${since}`,
+    `${name}: ${pluralize(changes.length, 'value')} not as on ${since}`,
     ...changes.map((one) => `  ${one.place}: ${one.before ?? 'nothing'} → ${one.after ?? 'nothing'}`),
     ...(isProof ? [] : [`  ${next}`]),
   ];

@@ -2,8 +2,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
-import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.ts';
-import { type BareMachine, dataOn, diskText, getDiskIdentifier } from '../../domain/deploy/machine.ts';
+import { type DeployChoices, listChosenControlPlanes } from '../../domain/deploy/choices.ts';
+import {
+  type BareMachine,
+  describeDiskContents,
+  formatDiskSummary,
+  getDiskIdentifier,
+} from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { readNodePatches, writePlannedFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
@@ -30,12 +35,12 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
 /** Control planes come first, because workers need one in order to join. */
 function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
-  return [...controlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
+  return [...listChosenControlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
     const disks = machines.find((one) => one.address === address)?.disks ?? [];
     const disk = disks.find((one) => one.id === id);
-    const data = disk ? dataOn(disk) : null;
+    const data = disk ? describeDiskContents(disk) : null;
     const diskLabel = disk
-      ? `${diskText(disk)}${data === null ? '' : ` (${data})`}`
+      ? `${formatDiskSummary(disk)}${data === null ? '' : ` (${data})`}`
       : (id ?? 'the disk that its configuration chooses');
     const diskMark = disk ? getDiskIdentifier(disk, disks).value : null;
     return { address, hostname, role, disk: diskLabel, diskMark, configuredAt: null, isLeftOut: false };

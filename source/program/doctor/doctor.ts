@@ -1,8 +1,8 @@
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import type { WithoutCredentials } from '../../domain/machine.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
-import { upgradeIn } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/turn.ts';
 import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { endedRuns } from '../../state/run/find-run.ts';
@@ -49,15 +49,15 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
   }
 
   async function readRollback(): Promise<KubernetesRollback | null> {
-    const known = () => lastValue(surveyStore.getState().cluster.clusterId);
+    const known = () => getLastValue(surveyStore.getState().cluster.clusterId);
     if (known() === null) await loadClusterIdIntoSurvey(engine);
-    const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => upgradeIn(state.plan.task) !== null);
-    const { from, to } = (last && upgradeIn(last.state.plan.task)) ?? {};
+    const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => getKubeUpgrade(state.plan.task) !== null);
+    const { from, to } = (last && getKubeUpgrade(last.state.plan.task)) ?? {};
     return last && from && to && describeDowngradeOption(last.state).length > 0 ? { from, to } : null;
   }
 
   /** Behind a jump host, this computer cannot reach the nodes itself, but a node can be used as its own endpoint. */
-  async function probeDirectly(address: string, signal: AbortSignal): Promise<WithoutCredentials> {
+  async function probeDirectly(address: string, signal: AbortSignal): Promise<InsecureProbeResult> {
     if (settings.talosconfig?.isOmni) return 'silent';
     const { values } = await client.readFact('version', [address], {
       endpoint: address,

@@ -1,4 +1,4 @@
-import { reassigned, toNodesByPatch } from '../../domain/drift/assignment.ts';
+import { reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -19,7 +19,7 @@ export function patchQuestion(
     },
     change(typed, nodes) {
       const { proposal } = store.getState();
-      const patches = reassigned(proposal?.patches ?? [], typed, nodes);
+      const patches = reassignPatch(proposal?.patches ?? [], typed, nodes);
       if ('problem' in patches) return patches.problem;
       if (proposal) store.setState({ proposal: { ...proposal, patches } });
       return null;

@@ -1,17 +1,17 @@
 import path from 'node:path';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { type Difference, placeText } from '../../domain/drift/difference.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
-  type FolderPlace,
+  type FolderLocation,
+  findDifferenceLocation,
   getUntrustedCommand,
   type NodeComparison,
-  placeIn,
-  type VersionEdits,
+  type PendingVersionEdits,
 } from '../../domain/drift/drift-state.ts';
-import { leftBehind } from '../../domain/drift/meaning.ts';
+import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
+import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import { buildPatchForFolder, buildPatchForNode } from '../../folder/patches.ts';
 import type { FolderSourceLocator } from '../../folder/written-values.ts';
@@ -29,20 +29,20 @@ interface Machine {
 
 /** Describes a line whose version is outdated after an upgrade, and the machines that show this. */
 interface Line {
-  readonly place: FolderPlace;
-  readonly difference: Difference;
+  readonly place: FolderLocation;
+  readonly difference: ConfigDifference;
   readonly from: string;
   readonly to: string;
   readonly machines: Set<string>;
 }
 
-const getLocationKey = ({ file, line }: FolderPlace): string => `${file}:${line}`;
+const getLocationKey = ({ file, line }: FolderLocation): string => `${file}:${line}`;
 
 function linesBehind(machines: readonly Machine[], written: FolderSourceLocator): readonly Line[] {
   const lines = new Map<string, Line>();
   for (const { address, comparison } of machines) {
     for (const difference of comparison.drift.differences) {
-      const versions = leftBehind(difference);
+      const versions = getFolderVersionUpdate(difference);
       const place = versions && written.place(address, comparison.file, difference);
       if (!place) continue;
       const key = `${getLocationKey(place)} ${versions.to}`;
@@ -70,7 +70,7 @@ function isShared(line: Line, folder: string, machines: readonly Machine[], writ
 export async function findVersions(
   { folder, nodes }: DriftState,
   written: FolderSourceLocator | null,
-): Promise<VersionEdits | string> {
+): Promise<PendingVersionEdits | string> {
   if (folder.kind !== 'read' || written === null) return 'the folder does not show where its versions are';
   const machines = Object.entries(nodes).flatMap(([address, comparison]) =>
     comparison.kind === 'compared' ? [{ address, comparison }] : [],
@@ -82,7 +82,7 @@ export async function findVersions(
   const result = await findVersionEdits(folder.path, ready);
   if (result.edits.length > 0) return result;
   const [first] = waiting;
-  if (first) return `not all nodes run ${first.to} yet (${placeText(first.difference)}): upgrade them first`;
+  if (first) return `not all nodes run ${first.to} yet (${formatConfigLocation(first.difference)}): upgrade them first`;
   return 'no line can be changed safely: open the file and change it by hand';
 }
 
@@ -92,7 +92,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolde
 
   async function forFolder(
     addresses: readonly string[],
-    difference: Difference,
+    difference: ConfigDifference,
   ): Promise<FolderPatch | { readonly problem: string }> {
     const patch = buildPatchForFolder(difference);
     if ('problem' in patch) return patch;
@@ -159,7 +159,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolde
       });
     },
     patch: (difference) =>
-      changesKubernetes(difference)
+      canChangeKubernetesVersion(difference)
         ? {
             problem: `it would change the Kubernetes version without checks: use ${talosTuiLine('upgrade-k8s')}`,
           }
@@ -169,7 +169,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolde
       const { folder: view, nodes } = store.getState();
       const comparison = nodes[address];
       if (comparison?.kind !== 'compared' || view.kind !== 'read') return null;
-      const place = placeIn(comparison, difference);
+      const place = findDifferenceLocation(comparison, difference);
       return place && { file: `${view.path}/${place.file}`, line: place.line };
     },
     async findVersions() {

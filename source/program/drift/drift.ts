@@ -2,10 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { createPatchAnswerStore } from '../../config/patch-answers.ts';
 import { getHostEnvironment } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
-import type { PatchAnswers } from '../../domain/drift/assignment.ts';
+import type { NodesByPatch } from '../../domain/drift/assignment.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running.ts';
@@ -57,7 +57,7 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
   const [first, others] = [true, false].map((wanted) =>
-    nodes.filter((node) => isAnswering(node) && (roleOfNode(node) === 'controlplane') === wanted),
+    nodes.filter((node) => isAnswering(node) && (getNodeRole(node) === 'controlplane') === wanted),
   );
 
   async function readNode(
@@ -75,8 +75,8 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
         problem: errors.get(address)?.message ?? endpointFailure?.message ?? 'it has no configuration',
       };
     }
-    const talos = lastValue(facts.version)?.talosVersion ?? null;
-    return { documents, talos, kubernetes: lastValue(facts.kubernetesVersion) };
+    const talos = getLastValue(facts.version)?.talosVersion ?? null;
+    return { documents, talos, kubernetes: getLastValue(facts.kubernetesVersion) };
   }
 
   return {
@@ -115,7 +115,7 @@ export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
   return {
     patches: reading.assignments.patches,
     nodes: cluster.nodes.map(getShortNodeName),
-    save: (answers: PatchAnswers) => folder.assign(reading.path, answers),
+    save: (answers: NodesByPatch) => folder.assign(reading.path, answers),
   };
 }
 

@@ -1,6 +1,6 @@
 import { findSimilarName } from '../../config/names.ts';
-import { isPlainArgument } from '../../domain/extensions/edit-schematic.ts';
-import { extensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
+import { isUnquotedKernelArg } from '../../domain/extensions/edit-schematic.ts';
+import { normalizeExtensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
 import { createDraftStore, emptyDraft } from '../../state/extensions/draft.ts';
 import { isExtensionName, newestVersion, propose, readOfficial, sendProposal } from '../../state/extensions/factory.ts';
 import type { Download, ImageFactory } from '../../state/releases/read-lists.ts';
@@ -29,17 +29,17 @@ export const getImageFactory = ({
 export function typedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
   const quoted = JSON.stringify(sanitizeLine(typed.name));
   if (typed.kind === 'argument') {
-    return !typed.isAdded || isPlainArgument(typed.name)
+    return !typed.isAdded || isUnquotedKernelArg(typed.name)
       ? typed
       : 'give one kernel argument without spaces or quotes, e.g. intel_iommu=on';
   }
   const full = typed.name.includes('/') ? typed.name : `siderolabs/${typed.name}`;
   if (known === null)
     return isExtensionName(full) ? { ...typed, name: full } : `${quoted} is not the name of an extension`;
-  const short = extensionName(full);
-  const name = known.find((one) => one === full) ?? known.find((one) => extensionName(one) === short);
+  const short = normalizeExtensionName(full);
+  const name = known.find((one) => one === full) ?? known.find((one) => normalizeExtensionName(one) === short);
   if (name !== undefined) return { ...typed, name };
-  const names = known.map(extensionName);
+  const names = known.map(normalizeExtensionName);
   const meant = findSimilarName(short, names) ?? names.find((one) => one.includes(short));
   return `unknown extension ${quoted}${meant ? `; did you mean ${meant}?` : ''}`;
 }

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
 import { expandPath, getHostEnvironment, type HostEnvironment } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-words.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
@@ -44,7 +44,7 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
     subscribe: files.subscribe,
     paths() {
       const { clusterName, context } = engine.store.getState();
-      const name = toFileNamePart(lastValue(clusterName) ?? context);
+      const name = toFileNamePart(getLastValue(clusterName) ?? context);
       // A practice cluster's kubeconfig is useless once the cluster has ended.
       const isPractice = faults !== null;
       const merge = isPractice ? path.join(stateFolder, 'kube', 'config') : userKubeconfig(places);

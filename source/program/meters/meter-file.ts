@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import { type Meters, noGauges } from '../../domain/meters/meters.ts';
-import { awayMark, keptMinutes, type Series } from '../../domain/meters/series.ts';
+import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
+import { maxSeriesMinutes, outageMark, type PercentSeries } from '../../domain/meters/series.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { MeterStorage } from '../../state/meters/meter-recorder.ts';
 import { keepForNextStart } from '../remembered-file.ts';
@@ -13,8 +13,8 @@ const maxFileBytes = 2_000_000;
 
 const seriesSchema = z
   .string()
-  .transform((text): Series => new Uint8Array(Buffer.from(text, 'base64')))
-  .refine((bytes) => bytes.length === keptMinutes && bytes.every((one) => one <= 100 || one >= awayMark));
+  .transform((text): PercentSeries => new Uint8Array(Buffer.from(text, 'base64')))
+  .refine((bytes) => bytes.length === maxSeriesMinutes && bytes.every((one) => one <= 100 || one >= outageMark));
 
 const fileSchema = z.object({
   version: z.literal(1),
@@ -23,14 +23,14 @@ const fileSchema = z.object({
   nodes: z.array(z.tuple([z.string(), seriesSchema, seriesSchema])).max(maxSavedNodes),
 });
 
-const encoded = (series: Series): string => Buffer.from(series).toString('base64');
+const encoded = (series: PercentSeries): string => Buffer.from(series).toString('base64');
 
-async function load(file: string): Promise<Meters | null> {
+async function load(file: string): Promise<ClusterMeters | null> {
   try {
     const stats = await stat(file);
     if (!stats.isFile() || stats.size > maxFileBytes) return null;
     const { minute, watched, nodes } = fileSchema.parse(JSON.parse(await readFile(file, 'utf8')));
-    const entries = nodes.map(([address, cpu, memory]) => [address, { ...noGauges, cpu, memory }]);
+    const entries = nodes.map(([address, cpu, memory]) => [address, { ...emptyGauges, cpu, memory }]);
     return { minute, watched, byAddress: Object.fromEntries(entries) };
   } catch {
     // A missing or damaged file only costs the history of the graphs.
@@ -38,7 +38,7 @@ async function load(file: string): Promise<Meters | null> {
   }
 }
 
-async function save(file: string, { minute, watched, byAddress }: Meters): Promise<void> {
+async function save(file: string, { minute, watched, byAddress }: ClusterMeters): Promise<void> {
   const nodes = Object.entries(byAddress)
     .slice(0, maxSavedNodes)
     .map(([address, { cpu, memory }]) => [address, encoded(cpu), encoded(memory)]);

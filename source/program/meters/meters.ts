@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Meters } from '../../domain/meters/meters.ts';
+import type { ClusterMeters } from '../../domain/meters/meters.ts';
 import { startAttention } from '../../state/attention.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
@@ -18,7 +18,7 @@ export function openMeters(
   setup: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
 ): MetersSource {
   const file = meterFile(setup.stateFolder, store.getState());
-  async function load(): Promise<Meters | null> {
+  async function load(): Promise<ClusterMeters | null> {
     await delay(afterFirstScreenMs);
     return file.load();
   }

@@ -1,7 +1,7 @@
 import type { PastChange } from '../../domain/history.ts';
-import type { RecordedPast } from '../../domain/preflight/survey.ts';
-import { knownBoots } from '../../domain/timeline/known-boots.ts';
-import { notesByMachine } from '../../domain/timeline/notes.ts';
+import type { RecordedHistory } from '../../domain/preflight/survey.ts';
+import { listKnownBoots } from '../../domain/timeline/known-boots.ts';
+import { groupNotesByMachine } from '../../domain/timeline/notes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type NoteFile, readNoteFiles, timelineFolder } from '../../state/timeline/note-files.ts';
@@ -11,17 +11,17 @@ export function createPastReader(
   stateFolder: string,
   cluster: ClusterStore,
   readChanges: () => readonly PastChange[],
-): () => RecordedPast {
+): () => RecordedHistory {
   let files: readonly NoteFile[] = [];
   return () => {
     const state = cluster.getState();
     const nodes = selectNodes(state.nodes);
     files = readNoteFiles(timelineFolder(stateFolder, state), '', Date.now(), files);
-    const { of } = notesByMachine(
+    const { of } = groupNotesByMachine(
       files.flatMap(({ notes }) => notes),
       nodes,
     );
-    const boots = Object.fromEntries(nodes.map((node) => [node.address, knownBoots(of(node))]));
+    const boots = Object.fromEntries(nodes.map((node) => [node.address, listKnownBoots(of(node))]));
     return { changes: readChanges(), boots };
   };
 }

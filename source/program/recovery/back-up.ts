@@ -1,10 +1,10 @@
 import { toCanonicalHost } from '../../domain/address.ts';
-import { certificateText } from '../../domain/age.ts';
-import { bytesText } from '../../domain/bytes.ts';
+import { describeCertificateExpiry } from '../../domain/age.ts';
+import { formatBytes } from '../../domain/bytes.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
-import { hasWholeCopy, snapshotSources } from '../../domain/recovery/snapshots.ts';
-import { newTalosconfig } from '../../domain/talosconfig.ts';
-import { counted } from '../../domain/words.ts';
+import { hasUpToDateMember, rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
+import { formatConfigNewCommand } from '../../domain/talosconfig.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { TakenBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
@@ -26,15 +26,17 @@ type Warn = (message: string) => void;
 /** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
 function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
-  const soon = certificateText(certificateNotAfter, Date.now());
+  const soon = describeCertificateExpiry(certificateNotAfter, Date.now());
   if (soon === null) return;
   warn(`the client ${soon}: ${talosconfig?.path}`);
-  warn(`→ renew it with an os:admin talosconfig: ${newTalosconfig(roles?.join(',') || 'os:operator', node)}`);
+  warn(`→ renew it with an os:admin talosconfig: ${formatConfigNewCommand(roles?.join(',') || 'os:operator', node)}`);
 }
 
 /** This does not wait for a member whose etcd hangs. The cluster name is needed for the file name. */
 export const canSave = (state: ClusterState): boolean =>
-  state.etcdMembers.status === 'ok' && state.clusterName.status !== 'loading' && hasWholeCopy(selectMembers(state));
+  state.etcdMembers.status === 'ok' &&
+  state.clusterName.status !== 'loading' &&
+  hasUpToDateMember(selectMembers(state));
 
 /** Tries each control plane in turn, warning of failures. `refused` means this machine cannot save at all. */
 export async function takeFrom(
@@ -70,7 +72,7 @@ export async function backUp(
 ): Promise<SavedBackup | null> {
   const { nodes, endpoints } = setup.settings;
   const members = selectMembers(engine.store.getState());
-  const sources = snapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(toCanonicalHost));
+  const sources = rankSnapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(toCanonicalHost));
   warnOfCertificate(setup, sources[0] ?? 'CONTROL-PLANE', warn);
   const taken = await takeFrom(sources, openSnapshots(engine, setup), warn, path, wishes);
   if (!('snapshot' in taken)) return null;
@@ -81,12 +83,12 @@ export async function backUp(
   for (const problem of notDeleted) warn(`an older snapshot could not be deleted: ${problem}`);
   if (earlier.length > 0) {
     warn(
-      `--keep leaves ${counted(earlier.length, 'older snapshot')} alone: the revision went back since, so etcd was restored or created again, or a clock was wrong. Delete what you no longer need.`,
+      `--keep leaves ${pluralize(earlier.length, 'older snapshot')} alone: the revision went back since, so etcd was restored or created again, or a clock was wrong. Delete what you no longer need.`,
     );
   }
   if (unproven.length > 0) {
     warn(
-      `--keep leaves ${counted(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
+      `--keep leaves ${pluralize(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
     );
   }
   return { ...taken, secrets: await findClusterSecrets(setup) };
@@ -105,10 +107,10 @@ export function backupResult(
   const facts: RecoveryResult['facts'] = [
     ['file', snapshot.path],
     ['taken from', from],
-    ['size', `${bytesText(snapshot.bytes)}, ${decrypted ? 'encrypted' : 'not encrypted; only you can read it'}`],
-    ['contents', info ? `revision ${info.revision}, ${counted(info.keys, 'key')}` : ''],
+    ['size', `${formatBytes(snapshot.bytes)}, ${decrypted ? 'encrypted' : 'not encrypted; only you can read it'}`],
+    ['contents', info ? `revision ${info.revision}, ${pluralize(info.keys, 'key')}` : ''],
     ['SHA-256', snapshot.sha256],
-    ['deleted', deleted.length === 0 ? '' : counted(deleted.length, 'older snapshot')],
+    ['deleted', deleted.length === 0 ? '' : pluralize(deleted.length, 'older snapshot')],
   ];
   return {
     kind: 'complete',

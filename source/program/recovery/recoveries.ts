@@ -1,4 +1,4 @@
-import { guardOfTask } from '../../domain/recovery/guide.ts';
+import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { createRecoveries, type Recoveries } from '../../state/recovery/recoveries.ts';
 import type { Engine } from '../engine.ts';
@@ -27,7 +27,7 @@ export function openRecoveries(
     await Promise.all(started);
   });
   return createRecoveries({
-    blocker: ({ task }) => findPermissionBlocker(engine.store.getState(), guardOfTask[task]),
+    blocker: ({ task }) => findPermissionBlocker(engine.store.getState(), guardedCommandByTask[task]),
     async work(request, guide, ended) {
       const signal = AbortSignal.any([ended, quitting.signal]);
       ended.addEventListener('abort', () => {

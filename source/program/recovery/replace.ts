@@ -1,14 +1,14 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { MessageLine } from '../../domain/lines.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import {
-  afterReplacementStep,
-  nextReplacement,
-  nothingReplaced,
+  emptyReplacementHistory,
+  nextReplacementStep,
   type ReplacementStep,
+  recordReplacementStep,
 } from '../../domain/recovery/replacement.ts';
-import { snapshotSources } from '../../domain/recovery/snapshots.ts';
+import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { pause } from '../../state/pause.ts';
 import { remainsIn, selectMembers } from '../../state/selectors.ts';
 import { takeFrom } from './back-up.ts';
@@ -18,7 +18,7 @@ import { type RecoveryWork, stoppedWith } from './work.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
 async function save({ engine, setup, guide }: RecoveryWork): Promise<boolean> {
-  const sources = snapshotSources(selectMembers(engine.store.getState()), []);
+  const sources = rankSnapshotSources(selectMembers(engine.store.getState()), []);
   const snapshots = openSnapshots(engine, setup);
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot first');
@@ -33,7 +33,7 @@ const joinLines = (node: NodeRecord): readonly MessageLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
   'Boot the new machine from the Talos image. This command asks for its address and adds it:',
   { command: talosTuiLine('deploy') },
-  ...(roleOfNode(node) === 'worker'
+  ...(getNodeRole(node) === 'worker'
     ? []
     : ['Make it a control plane there. It counts for quorum once it is an etcd member.']),
   'Never run talosctl bootstrap for it: that would make a second cluster.',
@@ -70,10 +70,10 @@ async function take(
 /** Removes what is left of a dead machine, one confirmed step at a time. */
 export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
-  for (let history = nothingReplaced; ; ) {
+  for (let history = emptyReplacementHistory; ; ) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
-    const step = nextReplacement(remainsIn(engine.store.getState(), node, actions.plan), history, now);
+    const step = nextReplacementStep(remainsIn(engine.store.getState(), node, actions.plan), history, now);
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
     if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };
@@ -83,6 +83,6 @@ export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Prom
       const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
       return stoppedWith(isUntouched ? 'Nothing was changed.' : work.left);
     }
-    history = afterReplacementStep(history, step, now);
+    history = recordReplacementStep(history, step, now);
   }
 }

@@ -3,19 +3,24 @@ import path from 'node:path';
 import * as z from 'zod';
 import { getEtcdService } from '../../domain/bootstrap.ts';
 import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isEtcdEmpty } from '../../domain/etcd-members.ts';
-import { loading } from '../../domain/loaded.ts';
+import { loadingState } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
-import { getControlPlaneDetails, isCrashing, listsEtcdImage, showsEmptyEtcd } from '../../domain/recovery/planes.ts';
-import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
+import {
+  getControlPlaneDetails,
+  hasEtcdImage,
+  isEtcdEmptyInLog,
+  isServiceCrashing,
+} from '../../domain/recovery/planes.ts';
+import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/recovery/restore-orders.ts';
 import type {
-  PlaneDetails,
-  RestoreMemory,
+  ControlPlaneDetails,
+  PreWipeSnapshot,
   RestoreObservation,
-  SavedData,
+  RestoreProgress,
 } from '../../domain/recovery/restore-state.ts';
-import { listClusterBackups, newerBackup } from '../../domain/recovery/snapshots.ts';
-import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
+import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
+import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
@@ -26,15 +31,15 @@ import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 import { clusterIn, type OpenedSnapshot } from './snapshots.ts';
 
-/** Reads the cluster state that `nextRestore` needs. It changes nothing in the cluster. */
+/** Reads the cluster state that `nextRestoreStep` needs. It changes nothing in the cluster. */
 export interface RestoreReader {
   look(): Promise<RestoreObservation>;
   /** Measures what else a wipe would delete on these control planes, and adds it to `memory`. */
   measure(
     observation: RestoreObservation,
-    memory: RestoreMemory,
+    memory: RestoreProgress,
     planes: readonly NodeRecord[],
-  ): Promise<RestoreMemory>;
+  ): Promise<RestoreProgress>;
   readonly answers: StoredAnswers;
 }
 
@@ -65,10 +70,10 @@ async function readPending(
 async function newestSaved(
   store: Engine['store'],
   savedIn: string,
-  { wipes }: RestoreOrders,
-): Promise<SavedData | null> {
+  { wipes }: RestoreCommandHistory,
+): Promise<PreWipeSnapshot | null> {
   const all = listClusterBackups(await readdir(savedIn).catch(() => []), clusterIn(store));
-  const newest = newerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
+  const newest = findNewerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
   return newest && { file: path.join(savedIn, newest.file), revision: newest.revision, at: newest.at };
 }
 
@@ -80,7 +85,7 @@ export function openRestoreReader(
 ): RestoreReader {
   const savedIn = path.join(setup.stateFolder, 'snapshots');
   /** These details do not change until the machine restarts. */
-  const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
+  const ofBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
   async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
     const { values } = await feed.readFromNodes(
@@ -117,19 +122,19 @@ export function openRestoreReader(
 
   async function readHasImage(node: NodeRecord, image: string | null): Promise<boolean | null> {
     const names = (await read(node, 'images', 'system'))?.map(({ name }) => name);
-    if (names && listsEtcdImage(names, image)) return true;
-    const isJoining = showsEmptyEtcd((await read(node, 'kernelLog')) ?? []);
+    if (names && hasEtcdImage(names, image)) return true;
+    const isJoining = isEtcdEmptyInLog((await read(node, 'kernelLog')) ?? []);
     return isJoining || (names ? false : null);
   }
 
-  async function readDetails(node: NodeRecord, isLost: boolean): Promise<readonly [string, PlaneDetails]> {
+  async function readDetails(node: NodeRecord, isLost: boolean): Promise<readonly [string, ControlPlaneDetails]> {
     const service = getEtcdService(node);
     const [fixed, configuration] = await Promise.all([
       readOfBoot(node),
-      isLost && !isEtcdEmpty(node) ? readPending({ feed, client }, node, signal) : loading,
+      isLost && !isEtcdEmpty(node) ? readPending({ feed, client }, node, signal) : loadingState,
     ]);
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
-    const log = service && isCrashing(service) ? await read(node, 'etcdLog') : null;
+    const log = service && isServiceCrashing(service) ? await read(node, 'etcdLog') : null;
     // A panic is followed by its stack trace, so the last line is only a fallback.
     const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
     return [node.address, { ...fixed, hasImage, crashLine, configuration }];
@@ -146,7 +151,7 @@ export function openRestoreReader(
       await feed.readNow(signal);
       const state = store.getState();
       const nodes = selectNodes(state.nodes);
-      const orders = restoreOrders(readHistory(setup, state), nodes);
+      const orders = buildRestoreHistory(readHistory(setup, state), nodes);
       const etcd = selectEtcd(state);
       const isLost = !isEtcdAlive(nodes, etcd) || getCorruptionScope(nodes) !== 'none';
       const details = new Map(
@@ -169,7 +174,7 @@ export function openRestoreReader(
           const usage = await read(node, 'usage', '/var');
           return [
             node.address,
-            usage && lostWithEphemeral(usage, getControlPlaneDetails(observation, node).volumes ?? []),
+            usage && listFoldersLostInWipe(usage, getControlPlaneDetails(observation, node).volumes ?? []),
           ] as const;
         }),
       );

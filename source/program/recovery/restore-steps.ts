@@ -1,28 +1,28 @@
-import { freshStatus } from '../../domain/etcd.ts';
+import { getFreshEtcdStatus } from '../../domain/etcd.ts';
 import type { MessageLine } from '../../domain/lines.ts';
-import { nodeName, nodeNames } from '../../domain/node.ts';
-import { isApartOn } from '../../domain/recovery/planes.ts';
+import { joinNodeNames, nodeName } from '../../domain/node.ts';
+import { hasDedicatedEtcdVolume } from '../../domain/recovery/planes.ts';
 import {
-  type RestoreEnd,
-  type RestoreMemory,
   type RestoreObservation,
+  type RestoreOutcome,
+  type RestoreProgress,
   type RestoreQuestion,
   type RestoreStep,
   type WipeStep,
   withAnswer,
 } from '../../domain/recovery/restore-state.ts';
 import {
-  adviceLines,
+  confirmationByRisk,
   describeRestoreWait,
+  directTalosctlLine,
+  explainWipe,
   findRestoreRetryReason,
-  kubeletLines,
+  joinAdviceLines,
+  kubeletRestartLines,
   restoreQuestionLines,
-  riskConfirmations,
-  talosctlOn,
-  unsavedLines,
-  wipeReasons,
+  saveFailedLines,
 } from '../../domain/recovery/restore-words.ts';
-import { lossWarnings } from '../../domain/recovery/wipe-loss.ts';
+import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { pause } from '../../state/pause.ts';
 import { takeFrom } from './back-up.ts';
 import { change } from './change.ts';
@@ -30,20 +30,20 @@ import type { RestoreReader } from './restore-reader.ts';
 import { type OpenedSnapshot, openSnapshot, openSnapshots, savingBefore } from './snapshots.ts';
 import type { RecoveryWork } from './work.ts';
 
-/* Runs the steps that `nextRestore` chooses. Each returns the updated memory, or null to stop the restore. */
+/* Runs the steps that `nextRestoreStep` chooses. Each returns the updated memory, or null to stop the restore. */
 
 export interface RestoreTools {
   readonly observation: RestoreObservation;
   readonly work: RecoveryWork;
   readonly reader: RestoreReader;
-  readonly memory: RestoreMemory;
+  readonly memory: RestoreProgress;
   /** This is the snapshot that the user named. */
   readonly snapshot: OpenedSnapshot;
   readonly signal: AbortSignal;
 }
 
 type StepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
-type Outcome = Promise<RestoreMemory | null>;
+type Outcome = Promise<RestoreProgress | null>;
 
 const pollIntervalMs = 3000;
 
@@ -65,7 +65,7 @@ async function askRestoreQuestion(tools: RestoreTools, question: RestoreQuestion
   const { guide } = tools.work;
   await guide.notify('info', ...restoreQuestionLines(tools.observation, question));
   if (question.kind === 'choose') return choose(tools, question);
-  if (question.kind === 'accept') await guide.confirm(...riskConfirmations[question.risk]);
+  if (question.kind === 'accept') await guide.confirm(...confirmationByRisk[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
   return withAnswer(tools.memory, question);
 }
@@ -77,7 +77,7 @@ async function save(tools: RestoreTools, { plane, canAsk }: StepOfKind<'save'>):
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
-  if (!canAsk) return noted(false, unsavedLines(plane));
+  if (!canAsk) return noted(false, saveFailedLines(plane));
   await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeFrom(
     [plane.address],
@@ -85,7 +85,7 @@ async function save(tools: RestoreTools, { plane, canAsk }: StepOfKind<'save'>):
     (message) => void work.guide.notify('warning', message),
     ...savingBefore('wipe', work.setup),
   );
-  if ('problem' in taken) return noted(false, unsavedLines(plane));
+  if ('problem' in taken) return noted(false, saveFailedLines(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
@@ -104,13 +104,13 @@ async function explainFailedWipe(
 ): Promise<void> {
   if ((orders.wipes.get(plane.address) ?? 0) < tools.observation.now) return;
   const name = nodeName(plane);
-  const isBack = nodes.some((one) => one.address === plane.address && freshStatus(one) !== null);
+  const isBack = nodes.some((one) => one.address === plane.address && getFreshEtcdStatus(one) !== null);
   await tools.work.guide.notify(
     'info',
     ...(isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
-          talosctlOn(plane, 'dmesg', '--follow'),
+          directTalosctlLine(plane, 'dmesg', '--follow'),
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`]),
   );
@@ -120,10 +120,14 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
   const { work, observation, memory, reader } = tools;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
-  await work.guide.notify('loss', ...wipeReasons(observation, step), ...lossWarnings(observation, memory, planes));
+  await work.guide.notify(
+    'loss',
+    ...explainWipe(observation, step),
+    ...describeWipeLosses(observation, memory, planes),
+  );
   work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
-  const isApart = isApartOn(observation, plane) === true;
+  const isApart = hasDedicatedEtcdVolume(observation, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
   if (await change({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
   await explainFailedWipe(tools, step, await reader.look());
@@ -144,7 +148,7 @@ async function recover(tools: RestoreTools, { plane, saved }: StepOfKind<'recove
   return retry === null ? null : memory;
 }
 
-export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreStep, RestoreEnd>): Outcome {
+export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreStep, RestoreOutcome>): Outcome {
   const { work, observation, memory, reader, signal } = tools;
   switch (step.kind) {
     case 'give up':
@@ -161,20 +165,20 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     case 'save':
       return save(tools, step);
     case 'measure':
-      await work.guide.announce(`checking what else a wipe deletes on ${nodeNames(step.planes)}`);
+      await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.planes)}`);
       return reader.measure(observation, memory, step.planes);
     case 'wipe':
       return wipe(tools, step);
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await work.guide.notify('info', ...adviceLines(observation, step, work.guide.place));
+      await work.guide.notify('info', ...joinAdviceLines(observation, step, work.guide.place));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
       };
     case 'restart kubelet': {
-      await work.guide.notify('info', ...kubeletLines(step));
+      await work.guide.notify('info', ...kubeletRestartLines(step));
       work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
       const targets = [{ address: step.plane.address, service: 'kubelet' }];
       if (await change(work, { kind: 'service', verb: 'restart', targets })) return memory;

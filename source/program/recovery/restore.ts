@@ -1,23 +1,23 @@
-import { groupControlPlanes, hasOnePlane } from '../../domain/etcd-members.ts';
-import { nodeNames } from '../../domain/node.ts';
-import type { RecoveryGuide, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
-import { isEtcdUsable, nextRestore, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
-import { endLines } from '../../domain/recovery/restore-end.ts';
+import { groupControlPlanes, hasSingleControlPlane } from '../../domain/etcd-members.ts';
+import { joinNodeNames } from '../../domain/node.ts';
+import type { RecoveryPhase, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
+import { isEtcdUsable, nextRestoreStep, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
+import { restoreOutcomeLines } from '../../domain/recovery/restore-end.ts';
 import {
-  isRestoreEnd,
-  type RestoreEnd,
-  type RestoreMemory,
+  createRestoreProgress,
+  isRestoreOutcome,
   type RestoreObservation,
+  type RestoreOutcome,
+  type RestoreProgress,
   type RestoreStep,
-  startMemory,
 } from '../../domain/recovery/restore-state.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { openRestoreReader } from './restore-reader.ts';
 import { doRestoreStep } from './restore-steps.ts';
 import { type NamedSnapshot, type OpenedSnapshot, openSnapshot, removeEarlierSaves } from './snapshots.ts';
 import { type RecoveryWork, stoppedWith } from './work.ts';
 
-function toResultKind(end: RestoreEnd): RecoveryResult['kind'] {
+function toResultKind(end: RestoreOutcome): RecoveryResult['kind'] {
   if (end.kind === 'unreachable') return 'unreachable';
   const isWhole =
     end.kind === 'quorum returned' ? end.missing.length === 0 : ['has quorum', 'finished'].includes(end.kind);
@@ -43,25 +43,25 @@ function phaseOfStep(step: RestoreStep): RecoveryPhase | null {
   }
 }
 
-function enterPhase(guide: RecoveryGuide, step: RestoreStep): void {
+function enterPhase(guide: RecoveryUi, step: RestoreStep): void {
   const phase = phaseOfStep(step);
   if (phase !== null) guide.phase(phase);
 }
 
 function introduction(
   { nodes }: RestoreObservation,
-  { lost }: RestoreMemory,
-  { place }: RecoveryGuide,
+  { lost }: RestoreProgress,
+  { place }: RecoveryUi,
 ): readonly string[] {
   const given = groupControlPlanes(nodes).silent.filter(({ address }) => lost.includes(address));
-  const plan = hasOnePlane(nodes)
+  const plan = hasSingleControlPlane(nodes)
     ? 'save what the control plane still has, wipe it, then restore etcd there.'
     : 'save what each control plane still has, wipe them all, then restore etcd on one of them. The others join it.';
   return [
     'etcd is not working: running pods continue, but Kubernetes can change nothing.',
     // The screen has already shown the plan on the previous page.
     ...(place === 'screen' ? [] : [`The plan: ${plan} Nothing is changed before you type a name.`]),
-    ...(given.length === 0 ? [] : [`Continuing without ${nodeNames(given)}, as you confirmed before.`]),
+    ...(given.length === 0 ? [] : [`Continuing without ${joinNodeNames(given)}, as you confirmed before.`]),
   ];
 }
 
@@ -69,7 +69,7 @@ const isQuestion = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'ch
 
 async function tidy({ engine, setup, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
   const removed = await removeEarlierSaves(engine, setup, file);
-  if (removed > 0) await guide.notify('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
+  if (removed > 0) await guide.notify('info', `Deleted ${pluralize(removed, 'snapshot')} of earlier restores.`);
 }
 
 /** Decrypts and verifies the snapshot. Returns null if etcd cannot be restored from it. */
@@ -110,26 +110,26 @@ export async function restoreFrom(
 
   let observation = await observe();
   let memory = updateRestoreProgress(
-    startMemory(reader.answers.read(observation.orders, observation.now)),
+    createRestoreProgress(reader.answers.read(observation.orders, observation.now)),
     observation,
   );
-  let step = nextRestore(observation, memory);
-  if (!isRestoreEnd(step) && !isEtcdUsable(observation, memory))
+  let step = nextRestoreStep(observation, memory);
+  if (!isRestoreOutcome(step) && !isEtcdUsable(observation, memory))
     await guide.notify('info', ...introduction(observation, memory, guide));
-  while (!isRestoreEnd(step)) {
+  while (!isRestoreOutcome(step)) {
     enterPhase(guide, step);
     const next = await doRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
     if (next === null) return stoppedWith(work.left);
     memory = next;
     // Consecutive questions are asked without a new reading, because input typed between them is dropped.
-    if (!isQuestion(step) || !isQuestion(nextRestore(observation, memory))) {
+    if (!isQuestion(step) || !isQuestion(nextRestoreStep(observation, memory))) {
       if (step.kind !== 'wait') guide.doing('checking the control planes');
       observation = await observe();
       memory = updateRestoreProgress(memory, observation);
     }
-    step = nextRestore(observation, memory);
+    step = nextRestoreStep(observation, memory);
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await tidy(work, snapshot);
-  return { kind: toResultKind(step), lines: endLines(observation, step, guide.place) };
+  return { kind: toResultKind(step), lines: restoreOutcomeLines(observation, step, guide.place) };
 }

@@ -4,11 +4,16 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { listClusterBackups, supersededSaves } from '../../domain/recovery/snapshots.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { type SnapshotOccasion, type SnapshotOwner, singleName, withoutRole } from '../../domain/snapshot-names.ts';
-import { counted } from '../../domain/words.ts';
+import {
+  buildOneOffFileName,
+  type PreChangeSnapshotReason,
+  type SnapshotOwner,
+  withoutRolePrefix,
+} from '../../domain/snapshot-names.ts';
+import { pluralize } from '../../domain/words.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { nodesIn } from '../../state/etcd-database.ts';
@@ -34,12 +39,12 @@ export interface BackupWishes {
   readonly keep: number | null;
   /** These age recipients can decrypt the snapshot. If there are none, it is not encrypted. */
   readonly recipients: readonly string[];
-  readonly before?: SnapshotOccasion;
+  readonly before?: PreChangeSnapshotReason;
 }
 
 /** Returns the path and options for a snapshot before a change. A restore needs all of its own until it ends. */
 export const savingBefore = (
-  before: SnapshotOccasion,
+  before: PreChangeSnapshotReason,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
 ): readonly [path: string, wishes: BackupWishes] => [
   `${path.join(stateFolder, 'snapshots')}/`,
@@ -75,9 +80,9 @@ function resolveBackupTarget(file: string, typed: string, { keep }: BackupWishes
 /** Returns the identity of the cluster as it appears in snapshot file names. */
 export function clusterIn(store: Engine['store']): SnapshotOwner {
   const { clusterName, context, clusterKey } = store.getState();
-  const ofContext = withoutRole(context);
+  const ofContext = withoutRolePrefix(context);
   return {
-    name: toFileNamePart(lastValue(clusterName) ?? ofContext),
+    name: toFileNamePart(getLastValue(clusterName) ?? ofContext),
     key: clusterKey,
     aliases: [context, ofContext].map(toFileNamePart),
   };
@@ -86,7 +91,7 @@ export function clusterIn(store: Engine['store']): SnapshotOwner {
 /** If the cluster's name is not readable with this role or has not arrived yet, the existing files' name is reused. */
 async function clusterAt(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
   const owner = clusterIn(store);
-  if ('file' in target || lastValue(store.getState().clusterName) !== null) return owner;
+  if ('file' in target || getLastValue(store.getState().clusterName) !== null) return owner;
   const before = listClusterBackups(await readdir(target.folder).catch(() => []), owner);
   const name = before.findLast(({ isProven }) => isProven)?.cluster;
   return name === undefined ? owner : { ...owner, name, aliases: [owner.name, ...owner.aliases] };
@@ -94,7 +99,7 @@ async function clusterAt(target: BackupJob['target'], store: Engine['store']): P
 
 const databaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
   const status = nodes.byId[address]?.facts.etcdStatus;
-  return (status && lastValue(status)?.dbBytes) ?? null;
+  return (status && getLastValue(status)?.dbBytes) ?? null;
 };
 
 /** A snapshot that is unfinished when the program exits is cancelled and leaves no file behind. */
@@ -119,7 +124,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
 
   return {
     newest: () => findNewest({ privateFolder: folder, cluster: cluster() }, Date.now()),
-    suggestedPath: () => path.join(folder, singleName(cluster(), Date.now())),
+    suggestedPath: () => path.join(folder, buildOneOffFileName(cluster(), Date.now())),
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
       if (wanted === '') return { problem: 'type a path', isRefused: true };
@@ -172,7 +177,7 @@ export async function removeEarlierSaves(
 ): Promise<number> {
   const folder = path.join(stateFolder, 'snapshots');
   const all = listClusterBackups(await readdir(folder).catch(() => []), clusterIn(store));
-  const files = supersededSaves(all, Date.now()).filter((file) => file !== path.basename(restored));
+  const files = listSupersededSaves(all, Date.now()).filter((file) => file !== path.basename(restored));
   const removed = await Promise.allSettled(files.map((file) => rm(path.join(folder, file))));
   return removed.filter(({ status }) => status === 'fulfilled').length;
 }
@@ -296,6 +301,6 @@ export function snapshotSentences({ snapshot, info, decrypted, deleted }: TakenB
           `talosctl reports: hash ${info.hash}, revision ${info.revision}, ${info.keys} key${info.keys === 1 ? '' : 's'}`,
         ]
       : []),
-    ...(deleted.length === 0 ? [] : [`Deleted ${counted(deleted.length, 'older snapshot')}.`]),
+    ...(deleted.length === 0 ? [] : [`Deleted ${pluralize(deleted.length, 'older snapshot')}.`]),
   ];
 }

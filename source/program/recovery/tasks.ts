@@ -1,8 +1,8 @@
 import { nodeName } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { isSettled, whenSettled } from '../../state/settled.ts';
 import { openActions } from '../actions/actions.ts';
 import { secretsSentence } from '../deploy/cluster-secrets.ts';
@@ -21,7 +21,7 @@ interface TaskTools extends Pick<RecoveryWork, 'engine' | 'setup' | 'guide'> {
 async function doBackup(wanted: BackupWanted, { engine, setup, guide }: TaskTools): Promise<RecoveryResult> {
   await whenSettled(engine.store, readDeadlineMs, (state) => canSave(state) || isSettled(state));
   if (wanted.keep !== null) {
-    await guide.confirm('delete', `keep only the newest ${counted(wanted.keep, 'snapshot')}`);
+    await guide.confirm('delete', `keep only the newest ${pluralize(wanted.keep, 'snapshot')}`);
   }
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
@@ -42,7 +42,7 @@ function wholeEngine({ engine, setup }: TaskTools): Engine {
 
 /** The recovery page has no key that opens a log. */
 const logHint = (_service: string, node: string): string =>
-  `for its log, select ${node} in the node list and press ${userKey('logs', 'L')}`;
+  `for its log, select ${node} in the node list and press ${actionKeyLabel('logs', 'L')}`;
 
 /** Handles a request from the screen with the same steps that the commands use. */
 export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {

@@ -1,5 +1,5 @@
-import { lastValue } from '../../domain/loaded.ts';
-import type { RecoveryGuide, RecoveryResult, RecoveryTask } from '../../domain/recovery/guide.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
 import { isSettled, whenSettled } from '../../state/settled.ts';
@@ -13,7 +13,7 @@ import { readDeadlineMs } from '../whole-cluster.ts';
 export interface RecoveryWork {
   readonly engine: Engine;
   readonly setup: ClusterSetup;
-  readonly guide: RecoveryGuide;
+  readonly guide: RecoveryUi;
   readonly actions: ActionsSource;
   /** These warn of what an unfinished talos-tui run may still do to the nodes. */
   readonly warnings: readonly string[];
@@ -35,6 +35,6 @@ export async function readForRecovery(
   if (task === 'restore') await whenSettled(engine.store, readDeadlineMs, isNamed);
   else await whenWhole(engine, readDeadlineMs);
   const { clusterName, context } = engine.store.getState();
-  const run = unfinishedRun(setup.stateFolder, lastValue(clusterName) ?? context, await findClusterId(engine));
+  const run = unfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, await findClusterId(engine));
   return run === null ? [] : [run];
 }

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { publicFactory } from '../../domain/image-reference.ts';
-import { extendReleases, releases as knownReleases, type ReleaseTable } from '../../domain/releases.ts';
+import { publicFactoryHost } from '../../domain/image-reference.ts';
+import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
 import type { ReleaseList } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -17,12 +17,12 @@ interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
 
 /** Users with their own Image Factory may not want internet requests, so they must set this URL themselves. */
 function kubernetesAddress({ imageFactory, kubernetesReleases }: Setup['settings']['upgrade']): string | null {
-  const isPublic = URL.parse(imageFactory)?.host === publicFactory;
+  const isPublic = URL.parse(imageFactory)?.host === publicFactoryHost;
   return kubernetesReleases ?? (isPublic ? 'https://dl.k8s.io/release' : null);
 }
 
 function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenReleases {
-  const known = extendReleases(knownReleases, upgrade.releases);
+  const known = extendReleases(builtInReleases, upgrade.releases);
   if (faults !== null) return { table: known, list: null, getState: () => known, subscribe: () => () => {} };
   const { getState, subscribe, ...list } = createReleaseSource({
     known,

@@ -1,11 +1,11 @@
 import path from 'node:path';
 import type { Settings } from '../../config/settings.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { makePowerPlan } from '../../domain/power/make-power-plan.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { buildPowerPlan } from '../../domain/power/make-power-plan.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { type Choices, noChoices, type PlanInput } from '../../domain/preflight/plan.ts';
+import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { buildUpgradeRunPlan, powerRunPlan } from '../../domain/run/plan-run.ts';
+import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
@@ -106,8 +106,8 @@ export function openRun(options: OpenRunOptions): OpenRun {
   const { store, surveyStore, survey, feed, client, audit } = engine;
   const { talosconfig, upgrade, readOnly } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
-  const ofPower: Choices = { ...noChoices, drainTimeout: upgrade.drainTimeout };
-  const inputFor = (choices: Choices): PlanInput =>
+  const ofPower: UpgradeChoices = { ...defaultUpgradeChoices, drainTimeout: upgrade.drainTimeout };
+  const inputFor = (choices: UpgradeChoices): PlanInput =>
     planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
   const configurations = openConfigurations(engine, options.folder, options);
   const handlers = createEffectHandlers({
@@ -159,7 +159,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
     await runner.close();
   });
 
-  function begin(choices: Choices): string | null {
+  function begin(choices: UpgradeChoices): string | null {
     const input = inputFor(choices);
     const plan = makePlan(input);
     const { soak, gateCommand, gateRetries } = upgrade;
@@ -169,18 +169,18 @@ export function openRun(options: OpenRunOptions): OpenRun {
 
   function beginPower(request: PowerRequest): string | null {
     const input = inputFor(ofPower);
-    const plan = makePowerPlan(input, request);
+    const plan = buildPowerPlan(input, request);
     const { soak, gateCommand, gateRetries } = upgrade;
-    const runPlan = powerRunPlan(plan, input, { soak, gateCommand, gateRetries });
+    const runPlan = buildPowerRunPlan(plan, input, { soak, gateCommand, gateRetries });
     if (runPlan !== null) return runner.begin(runPlan);
-    const isUnknown = lastValue(input.survey.cluster.clusterId) === null;
+    const isUnknown = getLastValue(input.survey.cluster.clusterId) === null;
     return isUnknown ? 'the cluster ID is still unknown' : 'the plan is not ready';
   }
 
   return {
     run: createRunSource(engine, runner, begin),
     power: {
-      plan: (request) => makePowerPlan(inputFor(ofPower), request),
+      plan: (request) => buildPowerPlan(inputFor(ofPower), request),
       prepare: configurations.prepare,
       begin: beginPower,
     },

@@ -1,4 +1,4 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/runner.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -14,7 +14,7 @@ export async function loadClusterIdIntoSurvey({
   const responding = selectNodes(store.getState().nodes).filter(({ contact }) => contact.state === 'answering');
   for (const { address } of responding) {
     const value = (await feed.ask(address, client.readClusterId)).values.get(address);
-    if (lastValue(surveyStore.getState().cluster.clusterId) !== null) return;
+    if (getLastValue(surveyStore.getState().cluster.clusterId) !== null) return;
     if (value === undefined) continue;
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
@@ -39,7 +39,7 @@ export function openOnce(
     survey.start();
     let isDone = false;
     const openIfIdKnown = (): void => {
-      const id = lastValue(surveyStore.getState().cluster.clusterId);
+      const id = getLastValue(surveyStore.getState().cluster.clusterId);
       if (id === null || isDone) return;
       isDone = true;
       stop();
@@ -71,7 +71,7 @@ export function createUnfinishedRunCheck(
   runner: Pick<RunDriver, 'unfinished'>,
 ): (clusterName: string) => string | null {
   const { surveyStore } = engine;
-  const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
+  const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
   let isAsking = false;
 
   async function requestId(): Promise<void> {

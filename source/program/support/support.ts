@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { nodeName } from '../../domain/node.ts';
-import { distinctNames } from '../../domain/support/distinct-names.ts';
+import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import {
   bundleName,
   createSupportFiles,
@@ -38,7 +38,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
       const node = nodes.byId[address];
       return { address, name: node ? nodeName(node) : address };
     });
-    return distinctNames(named).map(({ address, name }) => {
+    return withUniqueNames(named).map(({ address, name }) => {
       const file = path.join(place, bundleName(name, at, encrypts && canEncrypt() === true));
       const command = {
         program: settings.talosctlPath,

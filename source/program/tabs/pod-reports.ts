@@ -1,5 +1,5 @@
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
-import { loading, withError, withValue } from '../../domain/loaded.ts';
+import { loadingState, withError, withValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { pause } from '../../state/pause.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
@@ -35,7 +35,7 @@ export function openPodReports(
       const { listNodePods } = await import('../../kubernetes/node-pods.ts');
       const name = node ? getKubernetesName(node) : null;
       const pods = await listNodePods(kubeconfig, name, dialled(transport, { signal, timeoutMs }));
-      const podReports = withValue(loading, pods, Date.now(), () => false);
+      const podReports = withValue(loadingState, pods, Date.now(), () => false);
       if (!signal.aborted) update(store, (state) => ({ ...state, podReports }));
       return kubeconfig;
     } catch (error) {
@@ -43,7 +43,7 @@ export function openPodReports(
       if (!(error instanceof AppError)) throw error;
       update(store, (state) => ({
         ...state,
-        podReports: withError(state.podReports ?? loading, error.toFailure(), Date.now()),
+        podReports: withError(state.podReports ?? loadingState, error.toFailure(), Date.now()),
       }));
       return null;
     }

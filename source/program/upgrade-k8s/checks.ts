@@ -2,13 +2,17 @@ import { talosTuiLine } from '../../domain/command-line.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
 import { getKubernetesVersion } from '../../domain/node-facts.ts';
-import { finding } from '../../domain/preflight/finding.ts';
-import type { Finding, UpgradeSurvey } from '../../domain/preflight/survey.ts';
+import { makeFinding } from '../../domain/preflight/finding.ts';
+import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import { lostResources, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
-import { unaskedWarning } from '../../domain/upgrade-k8s/serving.ts';
-import { serversToRepair, stepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
-import { listed } from '../../domain/words.ts';
+import {
+  describeRemovedFeatureUse,
+  listLostResources,
+  listRemovedFeatureUses,
+} from '../../domain/upgrade-k8s/removals.ts';
+import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
+import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
+import { formatNameList } from '../../domain/words.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
@@ -36,17 +40,24 @@ async function inCluster(
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
     const limits = dialled(transport, { signal, timeoutMs: kubernetesMs });
-    const { requested, lost } = await readRemovedApiUsage(kubeconfig.value, minors, lostResources(...minors), limits);
-    const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${listed(requested)}`;
+    const { requested, lost } = await readRemovedApiUsage(
+      kubeconfig.value,
+      minors,
+      listLostResources(...minors),
+      limits,
+    );
+    const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${formatNameList(requested)}`;
     return [
       ...(requested.length === 0
         ? []
-        : [finding('warning', reason, 'update the programs and manifests that use them')]),
-      ...lost.map((what) => finding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need')),
+        : [makeFinding('warning', reason, 'update the programs and manifests that use them')]),
+      ...lost.map((what) =>
+        makeFinding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need'),
+      ),
     ];
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    return [finding('warning', `unknown which removed APIs the cluster uses: ${error.message}`, error.hint)];
+    return [makeFinding('warning', `unknown which removed APIs the cluster uses: ${error.message}`, error.hint)];
   }
 }
 
@@ -66,23 +77,23 @@ export function inFolder(folder: FolderReading, minors: Minors): readonly Findin
   if (folder.kind === 'none') return [];
   const reason = getFolderUnreadReason(folder);
   const unknown = `unknown whether your folder has settings that Kubernetes ${minors[1]} removes`;
-  const unread = reason === null ? [] : [finding('warning', sanitizeLine(`${unknown}: ${reason}`), null)];
+  const unread = reason === null ? [] : [makeFinding('warning', sanitizeLine(`${unknown}: ${reason}`), null)];
   return folder.kind === 'read' ? [...unread, ...removedIn(folder, minors)] : unread;
 }
 
 function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, minors: Minors): readonly Finding[] {
   const found = folder.entries.flatMap(({ file, documents, layers = [], locate }) =>
     [documents, ...layers].flatMap((one) =>
-      removedUses(one, ...minors).map((use) => {
+      listRemovedFeatureUses(one, ...minors).map((use) => {
         const place = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
-        return { where: place ? `${place.file}:${place.line}` : file, text: removedText(use) };
+        return { where: place ? `${place.file}:${place.line}` : file, text: describeRemovedFeatureUse(use) };
       }),
     ),
   );
   return [...Map.groupBy(found, ({ text }) => text)].map(([text, of]) => {
     const places = [...new Set(of.map(({ where }) => where))];
     const remedy = 'remove it there, or the next apply brings it back';
-    return finding('warning', sanitizeLine(`your folder, ${listed(places)}: ${text}`), remedy);
+    return makeFinding('warning', sanitizeLine(`your folder, ${formatNameList(places)}: ${text}`), remedy);
   });
 }
 
@@ -92,19 +103,25 @@ async function ofControlPlanes(
   { transport }: ClusterSetup,
   to: string,
   signal: AbortSignal,
-): Promise<UpgradeSurvey> {
+): Promise<KubernetesUpgradeSurvey> {
   const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(transport), now: Date.now };
   const all = await createControlPlanes(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
   const names = unasked.map(({ name }) => name);
-  const down = serversToRepair(to, all);
+  const down = findApiServersToRepair(to, all);
   const upgradeFindings = [
-    ...stepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) => finding('blocked', reason, remedy)),
-    ...down.map(({ name }) =>
-      finding('warning', `the API server of ${name} is not serving, and no other is restarted until it does`, remedy),
+    ...findKubernetesStepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) =>
+      makeFinding('blocked', reason, remedy),
     ),
-    ...(unasked[0] ? [finding('warning', unaskedWarning(names, unasked[0].why), null)] : []),
+    ...down.map(({ name }) =>
+      makeFinding(
+        'warning',
+        `the API server of ${name} is not serving, and no other is restarted until it does`,
+        remedy,
+      ),
+    ),
+    ...(unasked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unasked[0].why), null)] : []),
   ];
   return { upgradeFindings, repairs: down.flatMap(({ address }) => address ?? []) };
 }
@@ -115,7 +132,7 @@ export async function surveyKubernetesUpgrade(
   setup: ClusterSetup,
   upgrade: KubernetesUpgrade,
   signal: AbortSignal,
-): Promise<UpgradeSurvey> {
+): Promise<KubernetesUpgradeSurvey> {
   const state = engine.store.getState();
   const to = getMinorVersion(upgrade.to) ?? '';
   const running = selectNodes(state.nodes).flatMap((node) => getMinorVersion(getKubernetesVersion(node) ?? '') ?? []);

@@ -1,23 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import { placeChanges } from '../../domain/history.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { mapChangesToNodes } from '../../domain/history.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeIdentity } from '../../domain/machine.ts';
-import { nodeName, roleOfNode } from '../../domain/node.ts';
+import { getNodeRole, nodeName } from '../../domain/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { commandOn, programFor } from '../../domain/preflight/planned-commands.ts';
-import { controlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
+import { chooseTalosctl, planCommandOnNode } from '../../domain/preflight/planned-commands.ts';
+import { getControlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
 import {
-  type ControlPlane,
+  describeManifestsFailure,
+  describeUpdateSafety,
+  type ManifestsControlPlane,
   type ManifestsInput,
-  manifestLines,
-  manifestsCommand,
-  manifestsFailure,
-  oldManifests,
-  whenToUpdate,
+  manifestsAdviceLines,
+  outdatedManifestsText,
+  planManifestsCommand,
 } from '../../domain/upgrade-k8s/manifests.ts';
-import type { ManifestsEnd, ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
+import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { pendingOn, readKept } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { aimCommand } from '../../state/find-machine.ts';
@@ -34,13 +34,13 @@ interface ManifestsJob {
   readonly engine: Engine;
   readonly setup: ClusterSetup;
   readonly upgrade: UpgradeSource;
-  readonly guide: ManifestsGuide;
+  readonly guide: ManifestsPrompter;
 }
 
 interface ManifestsStatus {
   readonly input: ManifestsInput;
-  /** This is the result of {@link manifestsCommand}: the command, or the reason that it may not run. */
-  readonly command: ReturnType<typeof manifestsCommand>;
+  /** This is the result of {@link planManifestsCommand}: the command, or the reason that it may not run. */
+  readonly command: ReturnType<typeof planManifestsCommand>;
   /** Holds the node and endpoint for the command. It is null if no endpoint reaches the node. */
   readonly target: PlannedCommand | null;
 }
@@ -49,17 +49,17 @@ interface ManifestsStatus {
 async function readControlPlanes(engine: Engine) {
   const { store, feed, client } = engine;
   const { signal } = new AbortController();
-  const records = selectNodes(store.getState().nodes).filter((one) => roleOfNode(one) === 'controlplane');
+  const records = selectNodes(store.getState().nodes).filter((one) => getNodeRole(one) === 'controlplane');
   const addresses = records.map(({ address }) => address);
   const [kept, { proxies, older }] = await Promise.all([
     readKept({ client, channel: feed }, addresses, signal),
     readDeployed(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now }),
   ]);
-  const read = records.flatMap((record): readonly (ControlPlane & { readonly version: string | null })[] => {
+  const read = records.flatMap((record): readonly (ManifestsControlPlane & { readonly version: string | null })[] => {
     const there = kept.get(record.address);
     const documents = there && !('kind' in there) && getPersistedDocuments(there);
     if (!documents) return [];
-    const version = controlPlaneVersion(documents, getKubernetesVersion(record));
+    const version = getControlPlaneVersion(documents, getKubernetesVersion(record));
     const proxy = proxies.get(record.address) ?? null;
     return [
       {
@@ -78,7 +78,7 @@ async function readControlPlanes(engine: Engine) {
 
 /** Only updates made from this machine are known. An interrupted update counts as failed. */
 function hasFailed(setup: ClusterSetup, state: ClusterState): boolean {
-  const changes = placeChanges(readHistory(setup, state), selectNodes(state.nodes));
+  const changes = mapChangesToNodes(readHistory(setup, state), selectNodes(state.nodes));
   const last = changes.findLast(({ kind }) => kind === 'manifests');
   return last !== undefined && last.end !== 'succeeded';
 }
@@ -90,8 +90,8 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const [version, ...others] = new Set(read.map((one) => one.version));
   if (!version || others.length > 0) return null;
   const input = planInput(store.getState(), surveyStore.getState(), upgrade.defaults, upgrade.releases, Date.now());
-  const program = programFor(reporter ? getTalosVersion(reporter) : null, input.survey.cluster.programs);
-  const planned = reporter ? commandOn(input, reporter, []) : null;
+  const program = chooseTalosctl(reporter ? getTalosVersion(reporter) : null, input.survey.cluster.programs);
+  const planned = reporter ? planCommandOnNode(input, reporter, []) : null;
   const shownAt =
     (target: PlannedCommand | null): ManifestsInput['shown'] =>
     (command) =>
@@ -100,20 +100,20 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
     controlPlanes: read,
     unread,
     version,
-    talosctl: lastValue(program.version),
+    talosctl: getLastValue(program.version),
     talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
     releases: upgrade.releases,
     hasFailed: hasFailed(setup, store.getState()),
     older,
     shown: shownAt(planned),
   };
-  const command = manifestsCommand(manifests);
+  const command = planManifestsCommand(manifests);
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
   const meant = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
   const aim = await aimCommand({ cluster: store, feed, client }, planned, meant, new AbortController().signal);
   return 'problem' in aim
-    ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }
+    ? { input: manifests, command: { instead: [outdatedManifestsText(manifests), aim.problem] }, target: planned }
     : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
 }
 
@@ -135,7 +135,7 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
     if (end.kind === 'taken') return printed;
     const when = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
     const again = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
-    await guide.say([`talosctl failed: ${manifestsFailure(end.failure)}`, when, again]);
+    await guide.say([`talosctl failed: ${describeManifestsFailure(end.failure)}`, when, again]);
     return null;
   };
 }
@@ -144,20 +144,20 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
  * Once all nodes have the new version, offers to update the manifests if that is safe.
  * @param after - after a Talos upgrade, the offer is made only if that upgrade brought newer manifests
  */
-export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsEnd> {
+export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsOutcome> {
   const { engine, setup, guide } = job;
   const status = await readManifestsStatus(job);
   if (status === null || (after === 'Talos' && status.input.older.length === 0)) return 'not due';
   const { input, command, target } = status;
   if (command === null) return 'current';
   if ('instead' in command || target?.program !== setup.settings.talosctlPath) {
-    await guide.say('instead' in command ? command.instead : manifestLines(input));
+    await guide.say('instead' in command ? command.instead : manifestsAdviceLines(input));
     return 'left';
   }
   const shown = (words: readonly string[]): string => input.shown(words) ?? '';
   const isWanted = await guide.ask({
     key: 'preview',
-    text: [oldManifests(input), whenToUpdate(input)],
+    text: [outdatedManifestsText(input), describeUpdateSafety(input)],
     command: shown(command),
     word: null,
     purpose: 'show what it would change',
@@ -165,7 +165,7 @@ export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'T
   });
   if (!isWanted) return 'left';
   const state = engine.store.getState();
-  const clusterName = lastValue(state.clusterName) ?? state.context;
+  const clusterName = getLastValue(state.clusterName) ?? state.context;
   const run = checkedRunner(job, command);
   return (await updateManifests({ guide, clusterName, command, shown, run })) ? 'updated' : 'left';
 }

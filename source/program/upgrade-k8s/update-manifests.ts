@@ -1,13 +1,13 @@
 import { minuteMs } from '../../domain/duration.ts';
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
-import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
-import { counted } from '../../domain/words.ts';
+import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
+import { pluralize } from '../../domain/words.ts';
 import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
 
 type Command = readonly string[];
 
 export interface ManifestsUpdate {
-  readonly guide: ManifestsGuide;
+  readonly guide: ManifestsPrompter;
   readonly clusterName: string;
   /** This talosctl command updates the manifests without deleting anything. */
   readonly command: Command;
@@ -43,7 +43,7 @@ function confirmDeletion({ guide }: ManifestsUpdate, objects: readonly string[])
     ],
     command: null,
     word: 'delete',
-    purpose: `delete ${counted(objects.length, 'object')}`,
+    purpose: `delete ${pluralize(objects.length, 'object')}`,
     decline: 'keep them',
   });
 }
@@ -53,7 +53,7 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
   return [
     'The manifests are updated.',
     ...bullets(done?.deleted ?? [], 'deleted '),
-    ...(kept.length > 0 ? [`Kept ${counted(kept.length, 'object')}. A later ${later}`] : []),
+    ...(kept.length > 0 ? [`Kept ${pluralize(kept.length, 'object')}. A later ${later}`] : []),
   ];
 }
 
@@ -78,7 +78,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   const chosen = isPruning ? withPruning(command) : command;
   const isAgreed = await guide.ask({
     key: 'update manifests',
-    text: [`This deletes ${isPruning ? counted(objects.length, 'object') : 'nothing'}:`],
+    text: [`This deletes ${isPruning ? pluralize(objects.length, 'object') : 'nothing'}:`],
     command: shown(chosen),
     word: clusterName,
     purpose: 'update the manifests',

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import type { Choices, Order } from '../../domain/preflight/plan.ts';
+import type { UpgradeChoices, UpgradeOrder } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -29,7 +29,7 @@ export interface TypedNodes {
   readonly leaveOut: readonly string[];
   readonly canary: string | null;
   /** If this is null, the configured order is used. */
-  readonly order: Order | null;
+  readonly order: UpgradeOrder | null;
 }
 
 /**
@@ -42,7 +42,7 @@ export function choicesFrom(
   typed: TypedNodes,
   configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
   nodes: readonly NodeRecord[],
-): Choices {
+): UpgradeChoices {
   const wanted = typed.nodes.map((name) => resolveNodeAddress(name, nodes));
   const unwanted = typed.leaveOut.map((name) => resolveNodeAddress(name, nodes));
   const isOut = ({ address }: NodeRecord): boolean =>
@@ -80,7 +80,7 @@ export async function typedChoices(
   target: UpgradeTarget,
   typed: TypedNodes,
   configured: Settings['upgrade'],
-): Promise<Choices> {
+): Promise<UpgradeChoices> {
   const isAboutNodes = typed.nodes.length > 0 || typed.leaveOut.length > 0 || typed.canary !== null;
   if (isAboutNodes) await whenWhole(engine, settleDeadlineMs);
   return choicesFrom(target, typed, configured, selectNodes(engine.store.getState().nodes));

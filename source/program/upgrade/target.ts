@@ -1,8 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { parseImage } from '../../domain/image-reference.ts';
-import { isVersion } from '../../domain/minors.ts';
-import { type ReleaseTable, typedVersion } from '../../domain/releases.ts';
+import { isFullVersion } from '../../domain/minors.ts';
+import { parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
@@ -14,7 +14,7 @@ export interface TypedTarget {
 
 /** Adds the "v" to "1.13.9", and expands "1.13" to the latest known patch. */
 function versionFrom(text: string, source: string, releases: ReleaseTable): string {
-  const meant = typedVersion(text, releases);
+  const meant = parseVersionInput(text, releases);
   const input = sanitizeLine(text);
   if (meant === 'no version') {
     const remedy = text.includes('/') ? 'give an image with --image' : 'use e.g. v1.13.9, or 1.13';
@@ -27,7 +27,7 @@ function versionFrom(text: string, source: string, releases: ReleaseTable): stri
 
 function taggedVersion(image: string | null): string | null {
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
-  return tag !== null && isVersion(tag) ? tag : null;
+  return tag !== null && isFullVersion(tag) ? tag : null;
 }
 
 function checkImage(image: string): void {

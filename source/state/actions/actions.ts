@@ -1,12 +1,12 @@
-import { advanceAction, isActionInProgress, startAction } from '../../domain/actions/machine.ts';
+import { createInitialActionState, isActionInProgress, reduceActionEvent } from '../../domain/actions/machine.ts';
 import { planAction } from '../../domain/actions/plan-action.ts';
 import type {
-  ActionAdvance,
   ActionEvent,
   ActionPlan,
   ActionRequest,
   ActionState,
   ActionStep,
+  ActionTransition,
 } from '../../domain/actions/types.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
@@ -87,7 +87,7 @@ export function createActions(options: ActionOptions): Actions {
     for (const listener of [...listeners]) listener();
   }
 
-  function takeOn({ state: next, effects: wanted }: ActionAdvance): void {
+  function takeOn({ state: next, effects: wanted }: ActionTransition): void {
     const isAsked = next.progress[next.at]?.state === 'confirming' && next.ticket !== state?.ticket;
     if (isAsked) askedAt = now();
     // If any step was started, the live view is refreshed afterwards, including the member lists.
@@ -99,7 +99,7 @@ export function createActions(options: ActionOptions): Actions {
   }
 
   function dispatch(event: ActionEvent): void {
-    if (state !== null && !ended.signal.aborted) takeOn(advanceAction(state, event, now()));
+    if (state !== null && !ended.signal.aborted) takeOn(reduceActionEvent(state, event, now()));
   }
 
   function beginWith(planned: ActionPlan): void {
@@ -112,7 +112,7 @@ export function createActions(options: ActionOptions): Actions {
       signal: ended.signal,
     });
     effects = own;
-    takeOn(startAction(planned));
+    takeOn(createInitialActionState(planned));
   }
 
   /** Returns whether the check has expired, or newer live data now blocks or removes the step. */

@@ -1,8 +1,8 @@
 import {
-  deathUnconfirmed,
+  deathUnconfirmedMessage,
   findMachineNodeObjects,
   getMachineIdentifiers,
-  stillReady,
+  stillReadyMessage,
 } from '../../domain/actions/dead-machine.ts';
 import {
   findCordonBlockers,
@@ -12,7 +12,7 @@ import {
 import type { StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { toCanonicalHost } from '../../domain/address.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
 import { aimCommand } from '../find-machine.ts';
@@ -98,7 +98,7 @@ async function findLiveMemberBlockers(
   memberId: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const member = (lastValue(cluster.getState().etcdMembers) ?? []).find(({ id }) => id === memberId);
+  const member = (getLastValue(cluster.getState().etcdMembers) ?? []).find(({ id }) => id === memberId);
   if (!member) return [];
   const hosts = [...new Set([...member.hosts, ...member.clientHosts].map(toCanonicalHost))];
   const until = { signal, timeoutMs: limits.call };
@@ -126,7 +126,7 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
   const result = await nodeObjects(options, signal);
   if ('problem' in result) {
     noteUnread(options, result.problem);
-    return { blocked: [], warnings: [deathUnconfirmed(member.name, result.problem)] };
+    return { blocked: [], warnings: [deathUnconfirmedMessage(member.name, result.problem)] };
   }
   await readReplicas(options, signal);
   const own = findMachineNodeObjects(
@@ -134,7 +134,7 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
     result.nodes,
     selectNodes(state.nodes),
   );
-  return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
+  return blocking(own.some(({ ready }) => ready) ? [stillReadyMessage(member.name)] : []);
 }
 
 async function runLiveChecks(options: ActionOptions, { request, step, signal, notify }: StepCheck): Promise<Findings> {

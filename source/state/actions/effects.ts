@@ -1,11 +1,11 @@
 import type { StepObservation } from '../../domain/actions/sight.ts';
 import type {
+  ActionCommandOutcome,
   ActionEffect,
   ActionEvent,
   ActionPlan,
   ActionRequest,
   ActionStep,
-  CommandEnd,
 } from '../../domain/actions/types.ts';
 import { findMachine } from '../find-machine.ts';
 import { checkStep } from './check-step.ts';
@@ -20,7 +20,7 @@ async function runStep(
   { command, about, word }: ActionStep,
   tell: (text: string) => void,
   signal: AbortSignal,
-): Promise<CommandEnd> {
+): Promise<ActionCommandOutcome> {
   const { client, cluster, limits } = options;
   if (cluster.getState().readOnly) return { kind: 'refused', words: 'this session is read-only' };
   if (request.kind === 'delete node') return deleteObject(options, request.name, signal);
@@ -116,7 +116,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     return 'problem' in result ? result.problem : null;
   }
 
-  async function run(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<CommandEnd> {
+  async function run(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<ActionCommandOutcome> {
     // Nothing has run yet, so an internal error here must block the step.
     const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [getErrorMessage(error)]);
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };

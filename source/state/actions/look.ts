@@ -1,9 +1,9 @@
-import { describeStepTimeout, findServiceTarget, judge } from '../../domain/actions/judge.ts';
+import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../../domain/actions/judge.ts';
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { summarizeEtcd } from '../../domain/etcd.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { type EtcdStatus, roleOfNode } from '../../domain/node.ts';
+import { type EtcdStatus, getNodeRole } from '../../domain/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
 import { pause } from '../pause.ts';
@@ -49,7 +49,7 @@ function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdS
 async function observeEtcd(options: ActionOptions, address: string, signal: AbortSignal): Promise<StepObservation> {
   const { cluster, feed, client, limits, now } = options;
   const others = selectNodes(cluster.getState().nodes)
-    .filter((node) => node.address !== address && roleOfNode(node) === 'controlplane')
+    .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
     .filter(({ contact }) => contact.state === 'answering')
     .map((node) => node.address);
   const groups = [[address], others].filter((group) => group.length > 0);
@@ -135,7 +135,7 @@ export async function watchStep(
       heldMs: held(observation),
       logHint: forLog,
     };
-    const judgement = judge(request, step, evidence);
+    const judgement = evaluateActionStep(request, step, evidence);
     const { is, words } = judgement;
     if (is !== 'not yet') return { isGoalReached: is === 'so', words };
     if (now() - begun >= limit || signal.aborted) {

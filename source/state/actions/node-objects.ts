@@ -1,10 +1,10 @@
-import type { ActionRequest, CommandEnd } from '../../domain/actions/types.ts';
-import { durationText } from '../../domain/duration.ts';
+import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
+import { formatDuration } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
-import { cordonPatch } from '../../domain/kubernetes-nodes.ts';
-import type { ReleasedPod } from '../../domain/preflight/drain-waits.ts';
+import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
+import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { counted, formatShortList } from '../../domain/words.ts';
+import { formatShortList, pluralize } from '../../domain/words.ts';
 import { AppError } from '../../text/errors.ts';
 import { pause } from '../pause.ts';
 import { kubeconfigNow } from '../preflight/survey.ts';
@@ -54,7 +54,7 @@ async function changeObject(
   entry: { readonly node: string | null; readonly what: readonly string[] },
   change: (kubeconfig: string, limits: ApiLimits) => Promise<void>,
   signal: AbortSignal,
-): Promise<CommandEnd> {
+): Promise<ActionCommandOutcome> {
   const { note, limits } = options;
   try {
     const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
@@ -72,7 +72,7 @@ async function changeObject(
   }
 }
 
-export function deleteObject(options: ActionOptions, name: string, signal: AbortSignal): Promise<CommandEnd> {
+export function deleteObject(options: ActionOptions, name: string, signal: AbortSignal): Promise<ActionCommandOutcome> {
   const entry = { node: null, what: ['DELETE', `/api/v1/nodes/${name}`] };
   return changeObject(options, entry, (kubeconfig, until) => options.deleteNode(kubeconfig, name, until), signal);
 }
@@ -88,8 +88,8 @@ export function cordonObject(
   { name, address }: NodeObject,
   isCordoned: boolean,
   signal: AbortSignal,
-): Promise<CommandEnd> {
-  const what = ['PATCH', `/api/v1/nodes/${name}`, JSON.stringify(cordonPatch(isCordoned))];
+): Promise<ActionCommandOutcome> {
+  const what = ['PATCH', `/api/v1/nodes/${name}`, JSON.stringify(buildCordonPatch(isCordoned))];
   return changeObject(
     options,
     { node: address, what },
@@ -106,7 +106,7 @@ const finalKinds: readonly FailureKind[] = ['permission', 'certificate', 'certif
 type Left = Awaited<ReturnType<ActionOptions['evictPods']>>;
 
 /** Returns text such as "2 pods left: default/web-1, default/db-0", followed by any reason for the delay. */
-function describeRemainingPods(left: Left, released: readonly ReleasedPod[] = []): string {
+function describeRemainingPods(left: Left, released: readonly OperatorHeldPod[] = []): string {
   const held = left.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
@@ -116,7 +116,7 @@ function describeRemainingPods(left: Left, released: readonly ReleasedPod[] = []
   );
   const refusalText = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
   const wait = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';
-  return `${counted(left.length, 'pod')} left: ${names}${refusalText || wait}`;
+  return `${pluralize(left.length, 'pod')} left: ${names}${refusalText || wait}`;
 }
 
 export async function drainNode(
@@ -124,7 +124,7 @@ export async function drainNode(
   node: NodeObject,
   tell: (text: string) => void,
   signal: AbortSignal,
-): Promise<CommandEnd> {
+): Promise<ActionCommandOutcome> {
   const cordoned = await cordonObject(options, node, true, signal);
   if (cordoned.kind !== 'taken') return cordoned;
   const end = await emptyNode(options, node, tell, signal);
@@ -135,7 +135,7 @@ interface DrainedNode extends NodeObject {
   /** If set, pods without a controller are not evicted. */
   readonly keepsUnmanaged?: boolean;
   /** The eviction of these pods is expected to be refused at first. */
-  readonly released?: readonly ReleasedPod[];
+  readonly released?: readonly OperatorHeldPod[];
 }
 
 /** Evicts the pods of a cordoned node until none is left. Each eviction is logged before it is sent. */
@@ -144,7 +144,7 @@ export async function emptyNode(
   node: DrainedNode,
   tell: (text: string) => void,
   signal: AbortSignal,
-): Promise<CommandEnd> {
+): Promise<ActionCommandOutcome> {
   const { note, limits, now } = options;
   const limit = limits.command.drain;
   const until = now() + limit;
@@ -153,7 +153,7 @@ export async function emptyNode(
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
     evicted.add(path);
   };
-  const refused = (text: string): CommandEnd => ({ kind: 'refused', words: text });
+  const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', words: text });
   let kubeconfig: string | null = null;
   for (;;) {
     let text: string;
@@ -169,7 +169,7 @@ export async function emptyNode(
       if (finalKinds.includes(kind)) return refused(`not drained: ${message}`);
       text = message;
     }
-    if (now() >= until || signal.aborted) return refused(`not drained after ${durationText(limit)}: ${text}`);
+    if (now() >= until || signal.aborted) return refused(`not drained after ${formatDuration(limit)}: ${text}`);
     tell(text);
     await pause(limits.evict, signal);
   }

@@ -1,22 +1,26 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { neededUpgrade, selectDifferences, valueChanges } from '../../domain/apply/differences.ts';
-import { withOwnAt, withOwnSecrets, withOwnValues } from '../../domain/apply/own-values.ts';
+import { findNeededUpgrade, selectDifferencesToApply, toValueChanges } from '../../domain/apply/differences.ts';
+import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/apply/own-values.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { planLike } from '../../domain/convert/result.ts';
+import { planToMatchFolder } from '../../domain/convert/result.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { type ConfigurationDocument, type Difference, placeText } from '../../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderReading, MissingPart } from '../../domain/drift/drift-state.ts';
+import {
+  type ConfigDifference,
+  type ConfigurationDocument,
+  formatConfigLocation,
+} from '../../domain/drift/difference.ts';
+import type { FolderConfiguration, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { type Matches, matchNodes } from '../../domain/drift/match-nodes.ts';
+import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
 import { getPersistedDocuments, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
-import { ownImagePlaces } from '../../domain/upgrade-k8s/version-changes.ts';
-import { listed } from '../../domain/words.ts';
+import { listPreservedImagePaths } from '../../domain/upgrade-k8s/version-changes.ts';
+import { formatNameList } from '../../domain/words.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
@@ -44,7 +48,7 @@ export const notReady = (reason: string, remedy: string | null = null): NotReady
 });
 
 /** A partly read folder does not determine the node's whole configuration, so nothing is applied. */
-const inPart = ({ reason, next }: MissingPart): NotReady => ({
+const inPart = ({ reason, next }: PartialReadReason): NotReady => ({
   kind: 'blocked',
   reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
   remedy: asRemedy(next),
@@ -66,7 +70,7 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
     case 'unconfirmed':
       return notReady(
         'you have not confirmed which nodes get which patch',
-        `press ${userKey('compare', 'c')}, then ${userKey('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
+        `press ${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
       );
     case 'untrusted':
       return notReady('the folder needs its own program', `allow it: ${talosTuiLine('trust', '--folder')}`);
@@ -77,19 +81,19 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
 export type MatchedFolder =
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | { readonly kind: 'unconfirmed' }
-  | ({ readonly kind: 'matched' } & Matches<FolderConfiguration>);
+  | ({ readonly kind: 'matched' } & NodeMatchResult<FolderConfiguration>);
 
 /** This is slow with hundreds of nodes, so call it once for all of them. */
 export function matchFolder(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
   if (reading.kind !== 'read') return reading;
   // The user must confirm assignments even if they come from a script, because scripts are parsed, not run.
   if (reading.assignments?.isConfirmed === false) return { kind: 'unconfirmed' };
-  return { kind: 'matched', ...matchNodes(reading.entries, nodes.map(matchedNode)) };
+  return { kind: 'matched', ...matchConfigsToNodes(reading.entries, nodes.map(matchedNode)) };
 }
 
 /** Returns the folder's configuration for a node, or the reason why there is none. */
 function entryFor(
-  { entries, ambiguous }: Matches<FolderConfiguration>,
+  { entries, ambiguous }: NodeMatchResult<FolderConfiguration>,
   { address }: NodeRecord,
 ): FolderConfiguration | NotReady {
   const entry = entries[address];
@@ -114,15 +118,17 @@ export interface FromFolderInput {
 }
 
 /** Returns a path such as "machine.nodeLabels.gpu", or "machine.certSANs: lab.example" for a list entry. */
-function ownPlace(difference: Difference): string {
+function ownPlace(difference: ConfigDifference): string {
   const { path, node } = difference;
   const isEntry = typeof path.at(-1) === 'object' && typeof node === 'string';
-  const text = isEntry ? `${placeText({ ...difference, path: path.slice(0, -1) })}: ${node}` : placeText(difference);
+  const text = isEntry
+    ? `${formatConfigLocation({ ...difference, path: path.slice(0, -1) })}: ${node}`
+    : formatConfigLocation(difference);
   return sanitizeLine(text);
 }
 
 /** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
-const unchosen = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly Difference[]) =>
+const unchosen = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly ConfigDifference[]) =>
   differences
     // Values that only the node has are already kept, unless a patch deletes them or the default list is shorter.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
@@ -138,12 +144,12 @@ function withOwnImages(
   kept: readonly ConfigurationDocument[],
   { node, task }: FromFolderInput,
 ): readonly ConfigurationDocument[] {
-  const places = ownImagePlaces(folder, kept, lastValue(node.facts.kubernetesVersion), task.kubernetes);
+  const places = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
   // An image may need a document that the folder lacks.
   const headers = places
     .filter(({ kind }) => !folder.some((one) => one.kind === kind))
     .flatMap((place) => ['apiVersion', 'kind'].map((field) => ({ ...place, path: [field] })));
-  return withOwnAt(folder, kept, [...headers, ...places]);
+  return withNodeValuesAt(folder, kept, [...headers, ...places]);
 }
 
 /** Values that the folder does not mention are kept, unless the user asked to remove them. */
@@ -152,10 +158,10 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
   const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
   const kept = getPersistedDocuments(there);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
-  const fromFolder = withOwnImages(withOwnSecrets(read, kept), kept, input);
-  const all = task.removes ? fromFolder : withOwnValues(fromFolder, kept, entry.deletes ?? [], publicKeyOf);
+  const fromFolder = withOwnImages(withNodeSecrets(read, kept), kept, input);
+  const all = task.removes ? fromFolder : withNodeValues(fromFolder, kept, entry.deletes ?? [], publicKeyOf);
   const open = task.removes ? [] : unchosen(entry, compareConfigurations(all, kept, publicKeyOf));
-  const documents = withOwnAt(all, kept, open);
+  const documents = withNodeValuesAt(all, kept, open);
   const own = compareConfigurations(fromFolder, documents, publicKeyOf);
   const running = drift.differences.filter(({ kind }) => kind === 'running');
   return {
@@ -163,7 +169,7 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
     missing,
     drift: { ...drift, differences: [...compareConfigurations(documents, kept, publicKeyOf), ...running] },
     stays: own.filter((one) => one.node !== undefined).map(ownPlace),
-    unset: own.filter((one) => one.node === undefined).map((one) => sanitizeLine(placeText(one))),
+    unset: own.filter((one) => one.node === undefined).map((one) => sanitizeLine(formatConfigLocation(one))),
   };
 }
 
@@ -174,8 +180,8 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
 function convertToFolderLayout({ documents: folder }: FolderConfiguration, node: NodeRecord, there: Kept): Kept {
   const kept = getPersistedDocuments(there);
   const { hostname, role, address } = matchedNode(node);
-  const version = lastValue(node.facts.version)?.talosVersion ?? null;
-  const plan = kept && planLike(folder, kept, { name: hostname ?? address, role, version });
+  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+  const plan = kept && planToMatchFolder(folder, kept, { name: hostname ?? address, role, version });
   if (!plan || findRewriteBlocker(there.kept) !== null) return there;
   const text = rewriteToNewForm(there.kept, plan);
   const read = parseConfigDocuments(text);
@@ -200,11 +206,11 @@ export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   if (lacks) return inPart(lacks);
   if (!drift) return notReady('its configuration cannot be read');
   if (!drift.isThisCluster) return notReady(`${entry.file} has the configuration of another cluster`);
-  const { applied, notes } = selectDifferences(drift.differences, task.kubernetes);
-  const upgrade = neededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
-  const defaults = `not applied, because only the defaults of talosctl have it: ${listed(unset)}`;
+  const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);
+  const upgrade = findNeededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
+  const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;
   return {
-    text: applied.length === 0 ? there.kept : applyConfigurationChanges(there.kept, valueChanges(applied, documents)),
+    text: applied.length === 0 ? there.kept : applyConfigurationChanges(there.kept, toValueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
     inForm: there === input.there ? undefined : getPersistedDocuments(there),
     stays,

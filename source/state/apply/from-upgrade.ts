@@ -1,19 +1,24 @@
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { parseImage } from '../../domain/image-reference.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
-import { type NodeRecord, type Role, roleOfNode } from '../../domain/node.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../../domain/node.ts';
 import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
-import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
-import { lastKnownRemovals, type RemovedUse, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
+import { getConfiguredImage, type KubernetesUpgrade, planImageChanges } from '../../domain/upgrade-k8s/images.ts';
+import { listStageCommands, planUpgradeStages } from '../../domain/upgrade-k8s/path.ts';
+import {
+  describeRemovedFeatureUse,
+  lastMinorWithRemovalData,
+  listRemovedFeatureUses,
+  type RemovedFeatureUse,
+} from '../../domain/upgrade-k8s/removals.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
 
 /** The text is sanitised because a manifest can have any name. */
-const shownUse = (use: RemovedUse): string => sanitizeLine(removedText(use));
+const shownUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedFeatureUse(use));
 
 /**
  * Finds settings and manifests that the new Kubernetes minor has removed. Such a setting stops its component from
@@ -22,20 +27,20 @@ const shownUse = (use: RemovedUse): string => sanitizeLine(removedText(use));
 function removedBy(
   documents: readonly ConfigurationDocument[],
   { to, part }: KubernetesUpgrade,
-  role: Role | null,
+  role: NodeRole | null,
   running: string | null,
 ): { readonly settings: readonly string[]; readonly notes: readonly string[] } {
   // A kubelet that is down does not report its version, so the configured image's tag is used.
-  const version = running ?? parseImage(imageIn(documents, 'kubelet') ?? '')?.tag ?? '';
+  const version = running ?? parseImage(getConfiguredImage(documents, 'kubelet') ?? '')?.tag ?? '';
   const [from, minor] = [getMinorVersion(version), getMinorVersion(to)];
   if (from === null || minor === null || compareMinors(from, minor) >= 0) return { settings: [], notes: [] };
-  const uses = removedUses(documents, from, minor);
+  const uses = listRemovedFeatureUses(documents, from, minor);
   const settings = uses.filter(
     ({ component }) =>
       component !== null && (part ?? component) === component && (component === 'kubelet' || role === 'controlplane'),
   );
   const manifests = uses.filter(({ component }) => component === null);
-  const isUnknown = compareMinors(minor, lastKnownRemovals) > 0;
+  const isUnknown = compareMinors(minor, lastMinorWithRemovalData) > 0;
   return {
     settings: settings.map(shownUse),
     notes: [
@@ -56,8 +61,8 @@ function checkTalosCompatibility(
   if (minor === null || !range) return undefined;
   const works = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
   if (compareMinors(minor, range.newest) > 0) {
-    const stages = stagesTo(to, { talos: [talos], kubernetes: [kubernetes] }, releases);
-    const [first] = commandsFor(stages, to);
+    const stages = planUpgradeStages(to, { talos: [talos], kubernetes: [kubernetes] }, releases);
+    const [first] = listStageCommands(stages, to);
     return notReady(works, first ? `run ${first}, then this command again` : 'upgrade Talos first');
   }
   return compareMinors(minor, range.oldest) < 0 ? notReady(works, 'choose a newer version') : null;
@@ -72,11 +77,11 @@ export function textFromUpgrade(
 ): NewText | NotReady {
   const documents = getPersistedDocuments(there);
   if (!documents) return notReady('its configuration cannot be read');
-  const [role, running] = [roleOfNode(node), lastValue(node.facts.kubernetesVersion)];
-  const talos = lastValue(node.facts.version)?.talosVersion ?? '';
+  const [role, running] = [getNodeRole(node), getLastValue(node.facts.kubernetesVersion)];
+  const talos = getLastValue(node.facts.version)?.talosVersion ?? '';
   const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases);
   if (blocker) return blocker;
-  const changes = imageChanges(documents, role, upgrade, running);
+  const changes = planImageChanges(documents, role, upgrade, running);
   if ('reason' in changes) return notReady(changes.reason, changes.remedy);
   if (changes.length === 0) return { text: there.kept, notes: [] };
   const removed = removedBy(documents, upgrade, role, running);

@@ -1,19 +1,23 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { clusterNetworkNotes } from '../../domain/apply/cluster-network.ts';
+import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { type ConfigurationDocument, type Difference, placeText } from '../../domain/drift/difference.ts';
-import { valueAt } from '../../domain/drift/facts-of.ts';
-import { isOpenValue, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { getMinorVersion, minorDistance } from '../../domain/minors.ts';
+import {
+  type ConfigDifference,
+  type ConfigurationDocument,
+  formatConfigLocation,
+} from '../../domain/drift/difference.ts';
+import { getDocumentValue } from '../../domain/drift/facts-of.ts';
+import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getMinorDistance, getMinorVersion } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { unknownDocuments } from '../../domain/preflight/documents.ts';
-import type { Replacement } from '../../domain/run/types.ts';
-import { hiddenMark } from '../../domain/tabs/secrets.ts';
-import { counted } from '../../domain/words.ts';
+import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
+import type { ConfigReplacement } from '../../domain/run/types.ts';
+import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { ProgramRunner } from '../../talosctl/child.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
@@ -55,7 +59,7 @@ function getValidationCacheKey(text: string, node: NodeRecord): string {
 
 function isOlder(talosctl: string | null, talos: string | null): boolean {
   const [own, its] = [getMinorVersion(talosctl ?? ''), getMinorVersion(talos ?? '')];
-  return own === null || its === null || minorDistance(own, its) > 0;
+  return own === null || its === null || getMinorDistance(own, its) > 0;
 }
 
 /** Validates configurations with talosctl. Those that differ only in hostname and address are validated once. */
@@ -64,7 +68,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
   const known = new Map<string, { readonly made: Promise<Checked>; readonly signal: AbortSignal }>();
 
   async function check(text: string, { node, kept }: Parameters<CheckText>[1], signal: AbortSignal): Promise<Checked> {
-    const { talosVersion = null, platform = null } = lastValue(node.facts.version) ?? {};
+    const { talosVersion = null, platform = null } = getLastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
     const errors = await validate(text);
@@ -103,9 +107,9 @@ function shortValue(value: unknown): string {
 }
 
 /** Returns a line such as "machine.sysctls.vm.swappiness: 60 → 10". */
-function changeLine(difference: Difference): string {
+function changeLine(difference: ConfigDifference): string {
   const { folder, node, isSecret } = difference;
-  const place = placeText(difference);
+  const place = formatConfigLocation(difference);
   const text =
     folder === undefined
       ? `${place}: ${shortValue(node)}, removed`
@@ -124,19 +128,22 @@ export interface MadeChange {
   readonly standing: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
   /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
-  readonly replacement: Replacement;
+  readonly replacement: ConfigReplacement;
 }
 
 /** Detects the placeholders that this program or another tool shows instead of a secret. */
 const isStandIn = (value: unknown): boolean =>
-  isOpenValue(value) || (typeof value === 'string' && (value.includes(hiddenMark) || isPlaceholderLike(value)));
+  isValuePlaceholder(value) ||
+  (typeof value === 'string' && (value.includes(hiddenSecretText) || isPlaceholderLike(value)));
 
 const standInsIn = (documents: Documents): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
     const placesIn = (value: unknown, path: readonly string[]): readonly string[] => {
       if (typeof value === 'object' && value !== null)
-        return Object.entries(value).flatMap(([key, one]) => placesIn(isOpenValue(key) ? key : one, [...path, key]));
-      return isStandIn(value) ? [placeText({ kind, name, path })] : [];
+        return Object.entries(value).flatMap(([key, one]) =>
+          placesIn(isValuePlaceholder(key) ? key : one, [...path, key]),
+        );
+      return isStandIn(value) ? [formatConfigLocation({ kind, name, path })] : [];
     };
     return placesIn(whole, []);
   });
@@ -151,7 +158,7 @@ interface ChangeInput extends NewText {
 /** Returns the reason why the node must not receive these documents, or null if it may. */
 function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: string | null) {
   // Every machine has this token. If it is hidden, writing the configuration back would overwrite the secrets.
-  if (isOpenValue(valueAt(kept, 'v1alpha1', 'machine', 'token'))) {
+  if (isValuePlaceholder(getDocumentValue(kept, 'v1alpha1', 'machine', 'token'))) {
     return {
       reason: 'its secrets are hidden from this talosconfig, and would be lost',
       remedy: 'use one with the role os:admin',
@@ -166,7 +173,7 @@ function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: 
     };
   }
   const added = documents.filter(({ kind }) => kind !== 'v1alpha1' && !kept.some((one) => one.kind === kind));
-  const [unknown] = unknownDocuments(
+  const [unknown] = findUnsupportedKinds(
     added.map(({ kind }) => kind),
     talosVersion,
   );
@@ -178,11 +185,11 @@ function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: 
 /** Returns a line that counts the new documents which only take over existing settings, if there are any. */
 function movedLines(inForm: Documents, kept: Documents): readonly string[] {
   const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
-  return length === 0 ? [] : [`settings move to ${counted(length, 'new document')}, with the same values`];
+  return length === 0 ? [] : [`settings move to ${pluralize(length, 'new document')}, with the same values`];
 }
 
 /** Replacing a list entry, such as a time server, also counts as a removal. */
-const takesAway = ({ folder, node, path }: Difference): boolean =>
+const takesAway = ({ folder, node, path }: ConfigDifference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
 /** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
@@ -210,7 +217,7 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChang
   }
   const method = chooseApplyMethod(all, talosVersion);
   const lines = [...differences.map(changeLine), ...movedLines(inForm, kept)];
-  const warnings = [...clusterNetworkNotes(kept, read.documents), ...notes];
+  const warnings = [...listClusterNetworkWarnings(kept, read.documents), ...notes];
   return {
     standing: {
       kind: 'ready',

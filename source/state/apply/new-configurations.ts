@@ -1,12 +1,12 @@
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import type { Observation, Replacement } from '../../domain/run/types.ts';
+import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { inGroups } from '../batches.ts';
@@ -41,15 +41,15 @@ export interface NewConfigurations {
   /** Rebuilds a node's configuration just before it is applied. */
   readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<MadeChange | NotReady>;
   /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
-  readonly takeActive: (address: string, replacement: Replacement, signal: AbortSignal) => Promise<string | null>;
+  readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
   /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
   readonly textFor: (address: string) => string | null;
   /** Returns the digests of the node's configurations, or undefined if they cannot be read. */
   readonly digests: (
     address: string,
-    replacement: Replacement,
+    replacement: ConfigReplacement,
     signal: AbortSignal,
-  ) => Promise<Observation['configuration']>;
+  ) => Promise<RunNodeObservation['configuration']>;
 }
 
 interface Source {
@@ -99,13 +99,13 @@ async function withCheckedVersions(
   const read = parseConfigDocuments(made.text);
   // An invalid configuration is rejected later.
   if (!('documents' in read)) return made;
-  const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');
+  const { checkVersionChanges } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
-  const result = checkVersions({
+  const result = checkVersionChanges({
     before: getPersistedDocuments(there) ?? [],
     after: read.documents,
-    role: roleOfNode(node),
-    running: lastValue(node.facts.kubernetesVersion),
+    role: getNodeRole(node),
+    running: getLastValue(node.facts.kubernetesVersion),
     others: controlPlanes.filter(({ address }) => address !== node.address).map(getKubernetesVersion),
     isWanted: task.source === 'edit' || task.kubernetes,
   });
@@ -133,7 +133,7 @@ async function buildNodeChange(
       : await editedText(node.address, there.kept);
   const made = await withCheckedVersions(options, task, node, there, text);
   if ('kind' in made) return made;
-  const talosVersion = lastValue(node.facts.version)?.talosVersion ?? null;
+  const talosVersion = getLastValue(node.facts.version)?.talosVersion ?? null;
   const change = makeChange({ ...made, kept: getPersistedDocuments(there) ?? [], talosVersion, publicKeyOf });
   return 'standing' in change ? whenChecked(options, change, { node, kept: there.kept }, signal) : change;
 }
@@ -141,7 +141,7 @@ async function buildNodeChange(
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */
 function explainUnresponsive({ nodes }: ClusterState, address: string): string | null {
   const node = nodes.byId[address];
-  return node && isSilent(node) ? (node.contact.error?.message ?? 'not responding') : null;
+  return node && isUnresponsive(node) ? (node.contact.error?.message ?? 'not responding') : null;
 }
 
 /** Builds each node's configuration and passes it to `onResult` as soon as it is ready. */

@@ -1,5 +1,5 @@
-import { inferPendingKind, type NodeConfigurations, type Pending } from '../../domain/drift/node-drift.ts';
-import type { Observation, Replacement } from '../../domain/run/types.ts';
+import { inferPendingKind, type NodeConfigurations, type PendingConfigKind } from '../../domain/drift/node-drift.ts';
+import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { Channel } from '../channel.ts';
@@ -31,15 +31,15 @@ export async function readKept(
 /** `replacement` holds the digests as a journal recorded them. */
 export function getConfigDigests(
   { active, disk }: NodeConfigurations,
-  replacement?: Replacement,
-): NonNullable<Observation['configuration']> {
+  replacement?: ConfigReplacement,
+): NonNullable<RunNodeObservation['configuration']> {
   const known = replacement && [replacement.from, replacement.to];
   const [used, kept] = [active, disk].map((one) => (one?.documents ? computeConfigDigest(one.documents, known) : null));
   return { active: used ?? null, disk: kept ?? null };
 }
 
 /** Detects a trial or staged configuration. Unlike the differences page, this compares every value. */
-export function pendingOn(there: NodeConfigurations): Pending | null {
+export function pendingOn(there: NodeConfigurations): PendingConfigKind | null {
   const { active, disk } = getConfigDigests(there);
   if (disk === null || active === null || active === disk) return null;
   return inferPendingKind(there);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { roleOfNode } from '../../domain/node.ts';
+import { getNodeRole } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
@@ -56,7 +56,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
 
   const controlPlane = (): string | null =>
     selectNodes(cluster.getState().nodes).find(
-      (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
+      (node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane',
     )?.address ?? null;
 
   /** Returns the text of the new talosconfig. @throws AppError */

@@ -1,6 +1,6 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionState } from '../../domain/actions/types.ts';
-import { staysAway } from '../../domain/run/kinds.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunView } from '../run/run-view.ts';
 import type { WhatToDo } from './tell-changes.ts';
@@ -33,7 +33,7 @@ const graceMs = 60_000;
 function ofRun(view: RunView | undefined): readonly Work[] {
   const state = view && 'run' in view ? view.run?.state : undefined;
   const turn = state?.phase === 'ended' ? null : state && getCurrentStep(state);
-  return state && turn && turn.own.starts > 0 ? [[turn.node.address, staysAway(turn.task)]] : [];
+  return state && turn && turn.own.starts > 0 ? [[turn.node.address, isDownAfterTask(turn.task)]] : [];
 }
 
 function ofActions(state: ActionState | null): readonly Work[] {

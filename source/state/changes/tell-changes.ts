@@ -1,4 +1,10 @@
-import { beganAt, type Followed, follow, markReported, tellableAt } from '../../domain/changes/follow.ts';
+import {
+  getChangeStartTime,
+  getReportableTime,
+  markReported,
+  type TrackedChange,
+  trackObservation,
+} from '../../domain/changes/follow.ts';
 import {
   type HealthObservation,
   type NoticedChange,
@@ -47,7 +53,7 @@ export interface ChangesOptions {
 /** A postponed change is considered again after this delay. */
 const againMs = 10_000;
 
-type Book = Map<string, Followed<HealthObservation>>;
+type Book = Map<string, TrackedChange<HealthObservation>>;
 
 /** A machine keeps its tracked state when its address changes. */
 function underNewAddresses(book: Book, moved: ClusterState['moved'], observations: HealthByKey): Book {
@@ -59,12 +65,12 @@ function underNewAddresses(book: Book, moved: ClusterState['moved'], observation
 }
 
 function updated(book: Book, observations: HealthByKey, at: number, steadyMs: number, tellsNew: boolean): Book {
-  const next = new Map<string, Followed<HealthObservation>>();
+  const next = new Map<string, TrackedChange<HealthObservation>>();
   for (const key of new Set([...book.keys(), ...observations.keys()])) {
     const before = book.get(key);
     const observation = observations.get(key);
     // While the health is unknown, the previous state is kept.
-    const followed = observation === null ? before : follow(before, observation ?? null, at, steadyMs);
+    const followed = observation === null ? before : trackObservation(before, observation ?? null, at, steadyMs);
     if (!followed || (followed.now === null && followed.told === null)) continue;
     next.set(key, before || tellsNew ? followed : markReported(followed));
   }
@@ -84,7 +90,7 @@ export function reportHealthChanges(options: ChangesOptions): () => void {
   const arm = (): void => {
     clearTimeout(timer);
     const times = [...book].flatMap(([key, followed]) => {
-      const from = tellableAt(followed, steadyMs);
+      const from = getReportableTime(followed, steadyMs);
       return from === null ? [] : [Math.max(from + gatherMs, waiting.get(key) ?? 0)];
     });
     if (times.length === 0) return;
@@ -93,8 +99,8 @@ export function reportHealthChanges(options: ChangesOptions): () => void {
   };
 
   /** Returns the change if it should be reported now. */
-  const settle = (key: string, followed: Followed<HealthObservation>, at: number): NoticedChange | null => {
-    const change = { before: followed.told, now: followed.now, since: beganAt(followed) };
+  const settle = (key: string, followed: TrackedChange<HealthObservation>, at: number): NoticedChange | null => {
+    const change = { before: followed.told, now: followed.now, since: getChangeStartTime(followed) };
     const wanted = whatToDo(key, change);
     if (wanted === 'wait') {
       waiting.set(key, at + againMs);
@@ -108,7 +114,7 @@ export function reportHealthChanges(options: ChangesOptions): () => void {
 
   const reportDue = (): void => {
     const at = Date.now();
-    const due = [...book].filter(([, followed]) => (tellableAt(followed, steadyMs) ?? at + 1) <= at);
+    const due = [...book].filter(([, followed]) => (getReportableTime(followed, steadyMs) ?? at + 1) <= at);
     const changes = due.flatMap(([key, followed]) => settle(key, followed, at) ?? []);
     if (changes.length > 0) {
       reportedAt = at;

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
-import { judgeContext } from '../../domain/contexts/judge-context.ts';
+import { assessContext } from '../../domain/contexts/judge-context.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
@@ -37,7 +37,7 @@ export async function checkContext(
       continue;
     }
     const status = await client.readFact('machineStatus', [...versions.values.keys()], via);
-    return judgeContext({
+    return assessContext({
       asked,
       versions: new Map([...versions.values].map(([node, { talosVersion }]) => [node, talosVersion])),
       ready: new Map([...status.values].map(([node, { ready }]) => [node, ready])),

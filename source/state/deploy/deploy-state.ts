@@ -2,10 +2,10 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
   type DeployStep,
+  decideNextDeployStep,
   type EtcdJoinState,
-  nextStep,
-  type Situation,
-  type WithTalosconfig,
+  type MachineDeployState,
+  type TalosconfigProbeResult,
 } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
@@ -14,7 +14,7 @@ import type { DeployRecord } from './record.ts';
 
 /** How a machine responds to the talosconfig, and how far it has booted. */
 export interface MemberObservation {
-  readonly response: WithTalosconfig;
+  readonly response: TalosconfigProbeResult;
   /** The machine's stage, such as "installing" or "booting", or null if it is unknown. */
   readonly stage: string | null;
   readonly isReady: boolean;
@@ -25,7 +25,7 @@ export interface MemberObservation {
 
 /** The last observed state of a machine. */
 export interface DeployObservation {
-  readonly situation: Situation;
+  readonly situation: MachineDeployState;
   /** This is null until the machine has its configuration. */
   readonly member: MemberObservation | null;
 }
@@ -102,5 +102,5 @@ export function getNextDeployStep(state: DeployState, now: number): DeployStep {
     seen[address] !== undefined &&
     (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
   if (!record?.machines.every(isRead)) return { kind: 'wait', words: 'Connecting to the machines' };
-  return nextStep(deployedMachines(state), record, now);
+  return decideNextDeployStep(deployedMachines(state), record, now);
 }

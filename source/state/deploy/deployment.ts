@@ -5,7 +5,7 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployStep } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
-import type { WithoutCredentials } from '../../domain/machine.ts';
+import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { AppError } from '../../text/errors.ts';
 import { type DeployState, getNextDeployStep, startState, withoutMachine } from './deploy-state.ts';
 import { type Members, type WatchOptions, watchMachines } from './members.ts';
@@ -123,7 +123,7 @@ const errorToFailure = (error: unknown): Failure =>
 async function findVirtualIpConflict(
   { cluster: { endpoint, isVirtual, joins } }: DeployChoices,
   isListed: boolean,
-  probe: (address: string) => Promise<WithoutCredentials>,
+  probe: (address: string) => Promise<InsecureProbeResult>,
 ): Promise<Failure | null> {
   // The check is skipped when joining, because a running cluster's virtual IP is expected to respond.
   if (!isVirtual || joins || endpoint === null) return null;

@@ -1,16 +1,16 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { isAlike } from '../../domain/address.ts';
+import { isSameHostName } from '../../domain/address.ts';
 import { hasGivenUpJoining } from '../../domain/bootstrap.ts';
 import {
+  debounceDeployState,
   type EtcdJoinState,
   getMachineDeployState,
-  type Situation,
-  situationAfter,
-  type WithTalosconfig,
+  type MachineDeployState,
+  type TalosconfigProbeResult,
 } from '../../domain/deploy/next-step.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { hasServiceFailed } from '../../domain/health.ts';
-import type { MachineStatus, Service, UnmetCondition } from '../../domain/node.ts';
+import type { MachineStatus, TalosService, UnmetCondition } from '../../domain/node.ts';
 import type { ActionOutcome } from '../../talosctl/action-client.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
@@ -22,7 +22,7 @@ const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
   unmetConditions.find(({ name }) => name === 'time' || name === 'network') ?? null;
 
 /** The services are checked too, because the machine status is slow to show a crashing kubelet. */
-const crashedKubelet = (services: readonly Service[] | undefined): UnmetCondition | null =>
+const crashedKubelet = (services: readonly TalosService[] | undefined): UnmetCondition | null =>
   services?.some((one) => one.id === 'kubelet' && hasServiceFailed(one))
     ? { name: 'kubelet', reason: 'kubelet has crashed' }
     : null;
@@ -41,13 +41,13 @@ export interface Members {
 const readTimeoutMs = 5000;
 const bootstrapMs = 30_000;
 
-const responses: Partial<Record<FailureKind, WithTalosconfig>> = {
+const responses: Partial<Record<FailureKind, TalosconfigProbeResult>> = {
   'certificate-expired': 'expired',
   certificate: 'unknown',
   refused: 'refused',
 };
 
-function getEtcdServiceState(services: readonly Service[] | undefined): EtcdJoinState {
+function getEtcdServiceState(services: readonly TalosService[] | undefined): EtcdJoinState {
   const etcd = services?.find(({ id }) => id === 'etcd');
   if (!etcd) return null;
   if (hasGivenUpJoining(etcd)) return 'timed out';
@@ -63,7 +63,7 @@ export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Me
     signal,
   });
 
-  async function readEtcdState(address: string, services: readonly Service[] | undefined, how: RequestOptions) {
+  async function readEtcdState(address: string, services: readonly TalosService[] | undefined, how: RequestOptions) {
     const etcd = getEtcdServiceState(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
@@ -98,7 +98,7 @@ export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Me
       const { values } = await client.readFact('hostname', [address], via(address, readTimeoutMs, signal));
       const name = values.get(address);
       // Only other machines' names are rejected, since a generated configuration may set a name that differs from ours.
-      if (name && others.some((one) => isAlike(name, one))) {
+      if (name && others.some((one) => isSameHostName(name, one))) {
         const message = `${address} now points to ${name}`;
         const hint = 'Nothing was changed. Give each machine a fixed address.';
         return { kind: 'refused', failure: { kind: 'other', message, hint } };
@@ -120,7 +120,8 @@ export interface WatchOptions {
   readonly signal: AbortSignal;
 }
 
-const isWithoutConfiguration = (situation?: Situation): boolean => situation === 'waiting' || situation === 'returned';
+const isWithoutConfiguration = (situation?: MachineDeployState): boolean =>
+  situation === 'waiting' || situation === 'returned';
 
 /**
  * Polls all machines in the store every few seconds. The returned function starts the next round at once, or straight
@@ -165,7 +166,7 @@ export function watchMachines(options: WatchOptions): () => void {
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
     const observed = getMachineDeployState(member?.response ?? 'unknown', without, since, member?.stage);
-    const situation = situationAfter(before[address]?.situation, observed, without);
+    const situation = debounceDeployState(before[address]?.situation, observed, without);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -1,13 +1,13 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
-import { isOfKubernetes, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
-import { stopsCountMs } from '../../domain/doctor/stops.ts';
+import { isKubernetesComponent, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
+import { maxStopAgeMs } from '../../domain/doctor/stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
-import { loading, withError, withValue } from '../../domain/loaded.ts';
-import type { WithoutCredentials } from '../../domain/machine.ts';
-import { isSilent } from '../../domain/node.ts';
+import { loadingState, withError, withValue } from '../../domain/loaded.ts';
+import type { InsecureProbeResult } from '../../domain/machine.ts';
+import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
@@ -43,7 +43,7 @@ export interface DoctorOptions {
   readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: Channel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
-  readonly look: (address: string, signal: AbortSignal) => Promise<WithoutCredentials>;
+  readonly look: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal, isSmall: boolean) => Promise<readonly PodWarning[]>;
   /** Reads the changes from this program's audit log. */
@@ -73,7 +73,7 @@ const maxInsecureProbes = 8;
 
 export const nothingExamined: DoctorState = {
   nodes: new Map(),
-  warnings: loading,
+  warnings: loadingState,
   insecureResponses: {},
   changes: [],
   wayBack: null,
@@ -92,7 +92,7 @@ function withReadings(before: DoctorState['nodes'], results: DoctorState['nodes'
 }
 
 async function readStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
-  const stops = await options.readUnexpectedBoots?.(options.now() - stopsCountMs, signal);
+  const stops = await options.readUnexpectedBoots?.(options.now() - maxStopAgeMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
@@ -101,7 +101,7 @@ async function probeUnresponsiveNodes(
   store: DoctorStore,
   signal: AbortSignal,
 ): Promise<void> {
-  const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, maxInsecureProbes);
+  const silent = selectNodes(cluster.getState().nodes).filter(isUnresponsive).slice(0, maxInsecureProbes);
   const results = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
   if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
@@ -136,7 +136,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
     await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
-    if (signal.aborted || !collectFindings(checks).some(isOfKubernetes)) return;
+    if (signal.aborted || !collectFindings(checks).some(isKubernetesComponent)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
 
@@ -164,7 +164,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     store.setState({ changes: options.readChanges() });
     // The page may open before every machine has responded.
     await whenSettled(cluster, firstResponseTimeoutMs, ({ nodes }) =>
-      selectNodes(nodes).every((node) => node.contact.state === 'answering' || isSilent(node)),
+      selectNodes(nodes).every((node) => node.contact.state === 'answering' || isUnresponsive(node)),
     );
     const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
       () => store.getState().nodes,

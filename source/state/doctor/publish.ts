@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isApart } from '../../domain/finding-kinds.ts';
+import { isApplicationFinding } from '../../domain/finding-kinds.ts';
 import { beyondLiveView } from '../findings.ts';
 import { selectMachinesVerdict } from '../selectors.ts';
 import { type ClusterStore, update } from '../store.ts';
@@ -12,7 +12,7 @@ import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
 export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {
     const state = cluster.getState();
-    const problems = selectDiagnosis(state, doctor.getState()).problems.filter((one) => !isApart(one));
+    const problems = selectDiagnosis(state, doctor.getState()).problems.filter((one) => !isApplicationFinding(one));
     const diagnosed = beyondLiveView(state, problems);
     if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) update(cluster, (now) => ({ ...now, diagnosed }));
   }

@@ -1,13 +1,13 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
+import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
-import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
+import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
 import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
-import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
-import { type PastChange, placeChanges } from '../../domain/history.ts';
+import { type LogToRead, planLogReads } from '../../domain/doctor/witness.ts';
+import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
-import type { WithoutCredentials } from '../../domain/machine.ts';
+import type { InsecureProbeResult } from '../../domain/machine.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
 import { liveCluster } from '../findings.ts';
@@ -26,14 +26,14 @@ export interface DoctorState {
   readonly nodes: ReadonlyMap<string, TabsState>;
   readonly warnings: Loaded<readonly PodWarning[]>;
   /** How each unresponsive machine responds to a request without credentials, by address. */
-  readonly insecureResponses: Readonly<Record<string, WithoutCredentials>>;
+  readonly insecureResponses: Readonly<Record<string, InsecureProbeResult>>;
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
   /** This is only read if there is a problem that a Kubernetes upgrade could have caused. */
   readonly wayBack: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
-  /** The findings that the user has accepted. See `isMuted`. */
+  /** The findings that the user has accepted. See `isFindingMuted`. */
   readonly muted: readonly string[];
   /** The part that is being read now, or null if none is. */
   readonly reading: string | null;
@@ -60,9 +60,9 @@ export function selectDiagnosedNodes(
 
 function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
   const { warnings, wayBack, stops, muted } = read;
-  const changes = placeChanges(read.changes, selectNodes(cluster.nodes));
+  const changes = mapChangesToNodes(read.changes, selectNodes(cluster.nodes));
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
-  return diagnose({ ...liveCluster(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
+  return diagnoseCluster({ ...liveCluster(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
 }
 
 const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) => diagnoseAnew(cluster, read)));
@@ -80,6 +80,6 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   const patients = selectDiagnosedNodes(cluster, read);
   // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
   const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
-  const running = seemsHealthy && round === 0 ? logsOfRunning(patients, shown) : [];
-  return [...logsToRead(shown, patients, round), ...running];
+  const running = seemsHealthy && round === 0 ? listStormLogsToRead(patients, shown) : [];
+  return [...planLogReads(shown, patients, round), ...running];
 }

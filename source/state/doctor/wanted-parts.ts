@@ -1,17 +1,17 @@
-import { withOtherEndpoint } from '../../domain/doctor/compare.ts';
-import { namesDisks } from '../../domain/doctor/kernel-disks.ts';
+import { findEndpointOutliers } from '../../domain/doctor/compare.ts';
+import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/patient.ts';
-import { historiesToRead } from '../../domain/doctor/service-loop.ts';
+import { listHistoriesToRead } from '../../domain/doctor/service-loop.ts';
 import type { LogToRead } from '../../domain/doctor/witness.ts';
 import { listSymptoms } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isContainer, isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { memoize } from '../selectors.ts';
 import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
-const isControlPlane = (node: NodeRecord): boolean => roleOfNode(node) === 'controlplane';
-const isNotReady = ({ facts }: NodeRecord): boolean => lastValue(facts.kubernetes)?.ready === false;
+const isControlPlane = (node: NodeRecord): boolean => getNodeRole(node) === 'controlplane';
+const isNotReady = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
 /** Every machine lists all the others, so in a larger cluster it is enough to read the control planes. */
 export const fewNodes = 30;
@@ -28,7 +28,9 @@ type NodeFilter = (node: NodeRecord, known: Known) => boolean;
 const firstWithSigns = memoize(
   (all: readonly NodeRecord[]) =>
     new Set(
-      all.filter((node) => !isSilent(node) && (isNotReady(node) || listSymptoms(node).length > 0)).slice(0, fewNodes),
+      all
+        .filter((node) => !isUnresponsive(node) && (isNotReady(node) || listSymptoms(node).length > 0))
+        .slice(0, fewNodes),
     ),
 );
 
@@ -41,13 +43,13 @@ const needsKernelLog: NodeFilter = (node, { all, read }) =>
 
 /** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
 const needsBootLog: NodeFilter = (node, { read }) =>
-  isContainer(node) &&
-  (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
+  isContainerNode(node) &&
+  (getLastValue(node.facts.machineStatus)?.stage === 'booting' ||
     getPartReading(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
 
 const hasDiskErrors: NodeFilter = (_, { read }) =>
-  namesDisks(lastValue(getPartReading(read, 'kernelLog').loaded) ?? []) ||
-  (lastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
+  hasKernelDiskErrors(getLastValue(getPartReading(read, 'kernelLog').loaded) ?? []) ||
+  (getLastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
 const isCompared: NodeFilter = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
@@ -59,7 +61,7 @@ export type Wanted = readonly [part: NodeDetailName & PartName, isAsked?: NodeFi
 const wanted: readonly Wanted[] = [
   ['diagnostics'],
   ['kernelLog', needsKernelLog],
-  ['serviceLog', (node, known) => isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
+  ['serviceLog', (node, known) => isContainerNode(node) && needsKernelLog(node, known), 'controller-runtime'],
   ['serviceLog', needsBootLog, 'machined'],
   ['timeStatus'],
   ['mounts'],
@@ -81,19 +83,19 @@ const wanted: readonly Wanted[] = [
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
-  ['timeCheck', (_, { read }) => lastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
+  ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
 ];
 
 /** The log shows whether an endpoint that differs from the others works. */
 function wantedToCompare(patients: readonly DiagnosedNode[]): Wanted {
-  const odd = withOtherEndpoint(patients);
+  const odd = findEndpointOutliers(patients);
   return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
 }
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
 const wantedDefaults = (patients: readonly DiagnosedNode[], ill: ReadonlySet<string>): readonly Wanted[] =>
   patients
-    .filter(({ getDetail }) => lastValue(getDetail('bootedEntry')))
+    .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
     .filter(({ node }) => patients.length <= fewNodes || ill.has(node.address))
     .slice(0, fewNodes)
     .map(({ node }): Wanted => ['defaultVersion', ({ address }) => address === node.address]);
@@ -102,7 +104,7 @@ const wantedDefaults = (patients: readonly DiagnosedNode[], ill: ReadonlySet<str
 const wantedOfIll: readonly Wanted[] = [
   ['configurationAt'],
   // This log has the levels and each controller's first errors, which the kernel log lacks.
-  ['serviceLog', (node, known) => !isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
+  ['serviceLog', (node, known) => !isContainerNode(node) && needsKernelLog(node, known), 'controller-runtime'],
   ['disks', hasDiskErrors],
   ['systemDisk', hasDiskErrors],
 ];
@@ -110,7 +112,7 @@ const wantedOfIll: readonly Wanted[] = [
 /** The first pass includes the events of services that may be in a restart loop. */
 export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly Wanted[] => [
   ...wanted,
-  ...historiesToRead(nodes, now).map(
+  ...listHistoriesToRead(nodes, now).map(
     ({ id, addresses }): Wanted => ['serviceHistory', ({ address }) => addresses.includes(address), id],
   ),
 ];

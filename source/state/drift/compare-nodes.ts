@@ -1,27 +1,27 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { withOwnName, withOwnSecrets } from '../../domain/apply/own-values.ts';
-import { placeText } from '../../domain/drift/difference.ts';
+import { withNodeHostname, withNodeSecrets } from '../../domain/apply/own-values.ts';
+import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type {
   DriftState,
   FolderConfiguration,
   FolderReading,
   FolderView,
-  MissingPart,
   NodeComparison,
+  PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
-import { withLayers } from '../../domain/drift/layers.ts';
-import { filledIn } from '../../domain/drift/left-to-node.ts';
-import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
+import { withPatchLayers } from '../../domain/drift/layers.ts';
+import { fillFromNode } from '../../domain/drift/left-to-node.ts';
+import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
 import {
+  computeNodeDrift,
   detectPendingConfig,
   getPersistedDocuments,
   type NodeConfigurations,
   type NodeDrift,
-  nodeDrift,
 } from '../../domain/drift/node-drift.ts';
-import { closeValues, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/open-values.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { inGroups } from '../batches.ts';
 import type { Channel } from '../channel.ts';
@@ -42,10 +42,10 @@ export interface CompareOptions {
 type ReadFolder = Extract<FolderReading, { readonly kind: 'read' }>;
 
 /** Returns the fields by which a node is matched to a file in the folder. */
-export const matchedNode = (node: NodeRecord): MatchedNode => ({
+export const matchedNode = (node: NodeRecord): NodeToMatch => ({
   address: node.address,
-  hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
-  role: roleOfNode(node),
+  hostname: getLastValue(node.facts.hostname) ?? node.announced.hostname,
+  role: getNodeRole(node),
   addresses: node.announced.addresses,
 });
 
@@ -86,12 +86,12 @@ function documentsFor(
   there: NodeConfigurations,
 ): Pick<FolderAndNode, 'documents' | 'missing'> {
   const own = getPersistedDocuments(there) ?? [];
-  if (layers) return { documents: withLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
-  const fromFolder = leftToNode?.secrets ? withOwnSecrets(documents, own, true) : documents;
-  const filled = leftToNode ? filledIn(fromFolder, own, leftToNode) : fromFolder;
-  const closed = closeValues(withOwnName(filled, own), own);
+  if (layers) return { documents: withPatchLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
+  const fromFolder = leftToNode?.secrets ? withNodeSecrets(documents, own, true) : documents;
+  const filled = leftToNode ? fillFromNode(fromFolder, own, leftToNode) : fromFolder;
+  const closed = resolvePlaceholders(withNodeHostname(filled, own), own);
   const { open } = closed;
-  const lacks = open ? { reason: `the folder has no value for ${placeText(open)}`, next: inClear } : null;
+  const lacks = open ? { reason: `the folder has no value for ${formatConfigLocation(open)}`, next: inClear } : null;
   return { documents: closed.documents, missing: missing ?? lacks };
 }
 
@@ -101,7 +101,7 @@ export interface FolderAndNode {
   /** This is null if the node has no readable configuration. */
   readonly drift: NodeDrift | null;
   /** The part of the folder that could not be read, or null if all was. Nothing may be applied while it is set. */
-  readonly missing: MissingPart | null;
+  readonly missing: PartialReadReason | null;
 }
 
 export function compareNode(
@@ -113,12 +113,12 @@ export function compareNode(
   // If the folder does not specify the installer, the running version and schematic cannot count as drift.
   const isOpen = entry.leftToNode?.installer === true;
   const running = {
-    talos: isOpen ? null : (lastValue(facts.version)?.talosVersion ?? null),
-    kubernetes: lastValue(facts.kubernetesVersion),
-    schematic: isOpen ? null : (lastValue(facts.extensions)?.schematic ?? null),
+    talos: isOpen ? null : (getLastValue(facts.version)?.talosVersion ?? null),
+    kubernetes: getLastValue(facts.kubernetesVersion),
+    schematic: isOpen ? null : (getLastValue(facts.extensions)?.schematic ?? null),
   };
   const { documents, missing } = documentsFor(entry, there);
-  const drift = nodeDrift(documents, there, running, publicKeyOf, entry.wanted);
+  const drift = computeNodeDrift(documents, there, running, publicKeyOf, entry.wanted);
   return { documents, drift, missing };
 }
 
@@ -204,7 +204,7 @@ export async function compareNodes(
   async function readNodes(): Promise<void> {
     const nodes = selectNodes(cluster.getState().nodes);
     const matched = nodes.map(matchedNode);
-    const { entries, ambiguous, unmatched } = matchNodes(reading.entries, matched);
+    const { entries, ambiguous, unmatched } = matchConfigsToNodes(reading.entries, matched);
     // If a node's hostname is unknown, its file would wrongly appear to match no node.
     const isWhole = matched.every(({ hostname }) => hostname !== null);
     const forbidden = findConfigReadBlocker(cluster.getState());

@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { DriftState, FolderReading } from '../../domain/drift/drift-state.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whenSettled } from '../settled.ts';
 import { type CompareOptions, compareNodes } from './compare-nodes.ts';
@@ -20,8 +20,8 @@ function hasUpgraded({ nodes }: ClusterState, { nodes: before }: ClusterState): 
     const [facts, old] = [nodes.byId[id]?.facts, before.byId[id]?.facts];
     if (!facts || !old || facts === old) return false;
     const pairs = [
-      [lastValue(old.version)?.talosVersion, lastValue(facts.version)?.talosVersion],
-      [lastValue(old.kubernetesVersion), lastValue(facts.kubernetesVersion)],
+      [getLastValue(old.version)?.talosVersion, getLastValue(facts.version)?.talosVersion],
+      [getLastValue(old.kubernetesVersion), getLastValue(facts.kubernetesVersion)],
     ];
     return pairs.some(([from, to]) => from && to && from !== to);
   });

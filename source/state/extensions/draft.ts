@@ -1,5 +1,5 @@
 import { createStore } from 'zustand/vanilla';
-import type { OfficialExtension, Proposal } from '../../domain/extensions/proposal.ts';
+import type { OfficialExtension, SchematicProposal } from '../../domain/extensions/proposal.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 
 /** Holds the user's edits on the extensions page and the factory's responses. */
@@ -7,7 +7,7 @@ export interface ExtensionsDraft {
   /** The factory's list of extensions, or null until the user asks for it. */
   readonly official: readonly OfficialExtension[] | null;
   readonly edits: readonly SchematicEdit[];
-  readonly proposal: Proposal | null;
+  readonly proposal: SchematicProposal | null;
   /** Whether a request to the factory is in progress. */
   readonly isAsking: boolean;
   /** The reason why the last request failed, or null if it succeeded. */

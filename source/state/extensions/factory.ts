@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { schematicText } from '../../domain/deploy/extensions.ts';
+import { formatSchematicYaml } from '../../domain/deploy/extensions.ts';
 import { editSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
-  changedSchematics,
-  type NewSchematic,
+  listChangedSchematics,
   type OfficialExtension,
-  type Proposal,
+  type ProposedSchematic,
+  type SchematicProposal,
 } from '../../domain/extensions/proposal.ts';
-import { emptySchematic, publicFactory } from '../../domain/image-reference.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isVersion } from '../../domain/minors.ts';
-import { type Extensions, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { publicFactoryHost, vanillaSchematicId } from '../../domain/image-reference.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { isFullVersion } from '../../domain/minors.ts';
+import { type NodeExtensions, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { getTalosVersion } from '../../domain/node-facts.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { listed } from '../../domain/words.ts';
+import { formatNameList } from '../../domain/words.ts';
 import { isMatchingSchematic } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fetchFactoryJson, fetchFactoryText, type ImageFactory } from '../releases/read-lists.ts';
@@ -39,7 +39,7 @@ const officialList = z
 export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
   nodes
     .flatMap((node) => getTalosVersion(node) ?? [])
-    .filter(isVersion)
+    .filter(isFullVersion)
     .toSorted(compareVersions)
     .at(-1) ?? null;
 
@@ -63,12 +63,12 @@ export async function readOfficial(
 /** The text comes from the node, from its extension list if that gives the same ID, or else from the factory. */
 async function resolveSchematicText(
   factory: ImageFactory,
-  { schematic, list, contents }: Extensions,
+  { schematic, list, contents }: NodeExtensions,
 ): Promise<string | Problem> {
-  if (schematic === null || schematic === emptySchematic) {
-    return list.length === 0 ? schematicText([]) : { problem: 'it runs a custom image' };
+  if (schematic === null || schematic === vanillaSchematicId) {
+    return list.length === 0 ? formatSchematicYaml([]) : { problem: 'it runs a custom image' };
   }
-  const known = contents ?? schematicText(list.map(({ name }) => `siderolabs/${name}`));
+  const known = contents ?? formatSchematicYaml(list.map(({ name }) => `siderolabs/${name}`));
   if (isMatchingSchematic(schematic, known)) return known;
   const response = await fetchFactoryText(factory, `schematics/${encodeURIComponent(schematic)}`);
   if ('text' in response && isMatchingSchematic(schematic, response.text)) return response.text;
@@ -80,15 +80,16 @@ async function newSchematic(
   factory: ImageFactory,
   nodes: readonly NodeRecord[],
   wanted: readonly SchematicEdit[],
-): Promise<NewSchematic | string> {
+): Promise<ProposedSchematic | string> {
   const names = nodes.map(nodeName);
-  const all = nodes.flatMap(({ facts }) => lastValue(facts.extensions) ?? []);
+  const all = nodes.flatMap(({ facts }) => getLastValue(facts.extensions) ?? []);
   const running = all.find(({ contents }) => contents !== undefined) ?? all[0];
-  if (!running) return `${listed(names)} cannot be changed: its extensions could not be read`;
+  if (!running) return `${formatNameList(names)} cannot be changed: its extensions could not be read`;
   const contents = await resolveSchematicText(factory, running);
-  if (typeof contents !== 'string') return `${listed(names)} cannot be changed: ${contents.problem}`;
+  if (typeof contents !== 'string') return `${formatNameList(names)} cannot be changed: ${contents.problem}`;
   const { text, edits } = editSchematic(contents, wanted);
-  const builtBy = all.find((one) => one.factory && one.factory !== publicFactory)?.factory ?? running.factory ?? null;
+  const builtBy =
+    all.find((one) => one.factory && one.factory !== publicFactoryHost)?.factory ?? running.factory ?? null;
   const to = createHash('sha256').update(text).digest('hex');
   return { nodes: names, from: running.schematic, to, edits, text, builtBy };
 }
@@ -98,11 +99,11 @@ export async function propose(
   factory: ImageFactory,
   nodes: readonly NodeRecord[],
   edits: readonly SchematicEdit[],
-): Promise<Proposal | Problem> {
+): Promise<SchematicProposal | Problem> {
   const version = newestVersion(nodes);
   if (version === null) return noVersion;
   const groups = Map.groupBy(nodes, ({ facts }) => {
-    const read = lastValue(facts.extensions);
+    const read = getLastValue(facts.extensions);
     return `${read?.schematic} ${read?.list.length === 0}`;
   });
   const results = await Promise.all([...groups.values()].map((group) => newSchematic(factory, group, edits)));
@@ -119,11 +120,11 @@ const created = z.object({ id: z.string(), schematic: z.string().optional() });
 const withoutLayout = (text: string): string => text.replaceAll(/[\s'"]/g, '');
 
 /** A factory may reformat the text, which changes its ID. Any other difference is rejected. */
-async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSchematic | Problem> {
+async function register(factory: ImageFactory, one: ProposedSchematic): Promise<ProposedSchematic | Problem> {
   const host = getFactoryHost(factory);
-  if (host === publicFactory && (one.builtBy ?? host) !== host) {
+  if (host === publicFactoryHost && (one.builtBy ?? host) !== host) {
     return {
-      problem: `${one.builtBy} built the image of ${listed(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
+      problem: `${one.builtBy} built the image of ${formatNameList(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
     };
   }
   const response = await fetchFactoryJson(factory, 'schematics', one.text);
@@ -134,9 +135,12 @@ async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSc
 }
 
 /** Registers the new schematics, because a factory only builds images of those that it knows. */
-export async function sendProposal(factory: ImageFactory, proposal: Proposal): Promise<Proposal | Problem> {
-  const registered = new Map<NewSchematic, NewSchematic>();
-  for (const one of changedSchematics(proposal)) {
+export async function sendProposal(
+  factory: ImageFactory,
+  proposal: SchematicProposal,
+): Promise<SchematicProposal | Problem> {
+  const registered = new Map<ProposedSchematic, ProposedSchematic>();
+  for (const one of listChangedSchematics(proposal)) {
     const result = await register(factory, one);
     if ('problem' in result) return result;
     registered.set(one, result);

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure, FailureKind } from '../../domain/failure.ts';
-import { apiServerProblem } from '../../domain/health/judge-api-server.ts';
-import { getLoadError, lastValue } from '../../domain/loaded.ts';
-import { type ApiServerProblem, type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
+import { detectApiServerProblem } from '../../domain/health/judge-api-server.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { type ApiServerProblem, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -61,14 +61,14 @@ const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
 const isListOver = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNodes.status !== 'loading';
 
 const controlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
-  selectNodes(nodes).filter((node) => roleOfNode(node) === 'controlplane' && node.contact.state === 'answering');
+  selectNodes(nodes).filter((node) => getNodeRole(node) === 'controlplane' && node.contact.state === 'answering');
 
 /** Returns whether the state suggests that an API server has changed. */
 function isStirred(now: ClusterState, before: ClusterState): boolean {
   if (now.refreshed !== before.refreshed || isSuspect(now) !== isSuspect(before)) return true;
   const statusIn = ({ nodes }: ClusterState, address: string) => {
     const node = nodes.byId[address];
-    return node?.contact.state === 'answering' ? lastValue(node.facts.machineStatus) : null;
+    return node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
   };
   return (
     now.nodes !== before.nodes &&
@@ -102,7 +102,7 @@ export function watchApiServers({
   let currentRead = Promise.resolve();
 
   /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
-  async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly Readyz[]> {
+  async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly ReadyzResult[]> {
     if (isShown && !fixedNodes) await whenSettled(cluster, listMs, isListOver);
     const state = cluster.getState();
     const hasReason = isSuspect(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
@@ -123,10 +123,10 @@ export function watchApiServers({
     const problems = nodes.map((node, at) => {
       const own = readings.get(node.address) ?? noReadings;
       const [listed, reported] = [getPartReading(own, 'pods').loaded, getPartReading(own, 'staticPods').loaded];
-      const [containers, pods] = [lastValue(listed), lastValue(reported)];
+      const [containers, pods] = [getLastValue(listed), getLastValue(reported)];
       const response = responses[at];
       const failing = response?.kind === 'failing' ? response.checks : null;
-      const problem = apiServerProblem(node, { containers, pods, failing }, Date.now());
+      const problem = detectApiServerProblem(node, { containers, pods, failing }, Date.now());
       return [node.address, problem ?? (containers || pods?.length ? null : unread(getLoadError(listed)))] as const;
     });
     update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));

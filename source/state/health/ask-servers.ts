@@ -1,5 +1,5 @@
 import { toCanonicalHost } from '../../domain/address.ts';
-import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
+import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
@@ -13,7 +13,7 @@ export interface ServerAskerOptions {
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
-  ) => Promise<Readyz>;
+  ) => Promise<ReadyzResult>;
   /** The timeout applies to each response. */
   readonly timeoutMs: number;
 }
@@ -26,7 +26,7 @@ export type ApiServerProber = (
   addresses: readonly string[],
   isRoutine: boolean,
   signal: AbortSignal,
-) => Promise<readonly Readyz[]>;
+) => Promise<readonly ReadyzResult[]>;
 
 const routineConnectMs = 1000;
 
@@ -47,7 +47,7 @@ export function createServerAsker(options: ServerAskerOptions): ApiServerProber 
     const [kubeconfig] = await Promise.all([readKubeconfig(signal), readPorts(unknown, signal)]);
     if ('problem' in kubeconfig) return [];
     const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectMs }) };
-    const probe = async (address: string): Promise<Readyz> => {
+    const probe = async (address: string): Promise<ReadyzResult> => {
       const port = ports.get(address) ?? defaultApiPort;
       const response = await requestReadyz(kubeconfig.value, { host: toCanonicalHost(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);

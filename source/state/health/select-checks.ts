@@ -1,13 +1,13 @@
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
-import { talosChecks } from '../../domain/health/talos-checks.ts';
-import { concludeCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
+import { talosHealthChecks } from '../../domain/health/talos-checks.ts';
+import { createHealthCheck, createHealthFinding, type HealthCheck } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import { problemText, selectOtherProblems } from '../findings.ts';
 import { memoizeSteady, selectEtcd, selectNodes } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
 export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeSteady((state) =>
-  talosChecks({
+  talosHealthChecks({
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
@@ -19,8 +19,8 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
 /** Returns a check only if there is a problem that no other check reports. */
 export function otherProblemChecks(state: ClusterState): readonly HealthCheck[] {
   const findings = selectOtherProblems(state).map((one) =>
-    healthFinding('failed', problemText(state, one), null, formatRemedyClause(one)),
+    createHealthFinding('failed', problemText(state, one), null, formatRemedyClause(one)),
   );
   const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
-  return findings.length === 0 ? [] : [concludeCheck({ ...titles, findings, reading: null })];
+  return findings.length === 0 ? [] : [createHealthCheck({ ...titles, findings, reading: null })];
 }

@@ -2,11 +2,11 @@ import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
 import { planKubeconfig } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type {
-  KubeconfigOffer,
+  AdminKubeconfig,
+  AdminKubeconfigInfo,
   KubeconfigPlan,
-  ListedKubeconfig,
-  Offered,
-  Wishes,
+  KubeconfigWriteOptions,
+  OtherKubeconfigFile,
 } from '../../domain/kubeconfig/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-words.ts';
@@ -19,7 +19,7 @@ import type { ClusterStore } from '../store.ts';
 import { type FileWriters, type KubeconfigTarget, readKubeconfigTarget, writeTarget } from './kubeconfig-target.ts';
 
 /** Specifies where and how to write the kubeconfig. */
-export interface KubeconfigRequest extends Wishes {
+export interface KubeconfigRequest extends KubeconfigWriteOptions {
   /** The path is absolute. */
   readonly path: string;
 }
@@ -37,7 +37,7 @@ export interface KubeconfigPreview {
 export interface KubeconfigState {
   /** Whether the kubeconfig is being read from the cluster. */
   readonly isReading: boolean;
-  readonly offered: Offered | null;
+  readonly offered: AdminKubeconfigInfo | null;
   /** The reason why the kubeconfig could not be read from the cluster. */
   readonly failure: Failure | null;
   /** The preview of the last request, or null while that is being checked. */
@@ -69,7 +69,7 @@ export interface KubeconfigOptions {
   readonly cluster: ClusterStore;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   /** @throws AppError `configuration` if the text is not a kubeconfig. */
-  readonly openOffer: (text: string) => KubeconfigOffer | Promise<KubeconfigOffer>;
+  readonly openOffer: (text: string) => AdminKubeconfig | Promise<AdminKubeconfig>;
   readonly writers: FileWriters;
   /** The absolute paths, in order, of the files in KUBECONFIG, which kubectl merges. */
   readonly listed: readonly string[];
@@ -106,7 +106,7 @@ async function fetchKubeconfigText(
   }
 }
 
-async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<KubeconfigOffer | Failure> {
+async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<AdminKubeconfig | Failure> {
   const result = await fetchKubeconfigText(options, signal);
   if ('problem' in result) return result.problem;
   try {
@@ -124,8 +124,8 @@ async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<Ku
 async function readListed(
   { path }: KubeconfigTarget,
   listed: readonly string[],
-  offer: KubeconfigOffer,
-): Promise<readonly ListedKubeconfig[]> {
+  offer: AdminKubeconfig,
+): Promise<readonly OtherKubeconfigFile[]> {
   const read = async (file: string) => ({
     file,
     target: await naming(file, () => readKubeconfigTarget(file)),
@@ -155,7 +155,7 @@ async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
 export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFiles {
   const { writers, listed, describeFileError, now } = options;
   const store = createStore<KubeconfigState>()(() => initial);
-  let offer: KubeconfigOffer | null = null;
+  let offer: AdminKubeconfig | null = null;
   let checked: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
   let session = new AbortController();
   let previewCount = 0;

@@ -1,4 +1,4 @@
-import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 
 /** Sources with the same key can share a process that runs one command for several nodes. */
 function commandKey({ kind, name }: LogSource): string {
@@ -47,7 +47,7 @@ interface Plan {
 function groupShareableSources(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
   const groups = Map.groupBy(sources, (source) => {
     const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
-    return isSingle ? sourceKey(source) : `shared ${commandKey(source)}`;
+    return isSingle ? getLogSourceKey(source) : `shared ${commandKey(source)}`;
   });
   return [...groups.values()];
 }

@@ -1,5 +1,5 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import { bootLogAt, splitBoots } from '../../domain/timeline/boot-log.ts';
+import { findBootLogAt, splitBoots } from '../../domain/timeline/boot-log.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
 import { safeLogLine } from './intake.ts';
@@ -15,7 +15,7 @@ export async function readEarlierBoot(
   // The whole file is read, because the requested boot started at an unknown time before `moment`.
   const kept = await readKeptLog(follow, address, { signal, since: moment ? 0 : undefined });
   if ('problem' in kept) return kept;
-  const boot = bootLogAt(splitBoots(kept.text), moment);
+  const boot = findBootLogAt(splitBoots(kept.text), moment);
   if (boot) return { lines: boot.lines.map(({ text }) => safeLogLine(text)) };
   return {
     kind: 'no-file',

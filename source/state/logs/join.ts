@@ -1,4 +1,4 @@
-import { readHead } from '../../domain/logs/line.ts';
+import { parseTimeAndLevel } from '../../domain/logs/line.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import type { LogKind } from '../../domain/logs/source.ts';
 
@@ -188,9 +188,9 @@ const kernelStamp = /^([^[]{0,40}\[)(\d{4}-[^\]]{10,30})(\]: .*)$/;
  */
 export const kernelTolerance = 1500;
 
-/** For `near`, see `readHead`. Except for kernel lines, it only matters whether a line has a time at all. */
+/** For `near`, see `parseTimeAndLevel`. Except for kernel lines, it only matters whether a line has a time at all. */
 export function joinLine(kind: LogKind, text: string, near: number): JoinLine {
-  if (kind !== 'kernel') return { key: text, at: readHead(text, near).time };
+  if (kind !== 'kernel') return { key: text, at: parseTimeAndLevel(text, near).time };
   const [, before = '', stamp = '', after = ''] = kernelStamp.exec(text) ?? [];
   const at = Date.parse(stamp);
   return Number.isNaN(at) ? { key: text, at: null } : { key: `${before}${after}`, at };

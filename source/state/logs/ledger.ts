@@ -1,5 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import { readEntry } from '../../domain/logs/line.ts';
+import { parseArchiveEntry } from '../../domain/logs/line.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type JoinLine, joinLine, linesSinceBreak, maxComparedLines } from './join.ts';
@@ -76,7 +76,7 @@ export function createLedger(source: LogSource, archive: LogArchive, bootMarker:
 
   const append: Ledger['append'] = (bytes, from, to, text, key) => {
     const now = Date.now();
-    const { time, level } = readEntry(source, text, now);
+    const { time, level } = parseArchiveEntry(source, text, now);
     archive.append(ring, bytes, from, to, time, level, now);
     if (key && kind === 'events') keys.add(key);
   };

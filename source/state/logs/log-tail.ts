@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { Channel } from '../channel.ts';
 import { type ChildPlan, planChildren } from './commands.ts';
 import { showEarlierBoot } from './earlier-boot.ts';
@@ -97,11 +97,11 @@ export function createLogTail(options: LogTailOptions): LogTail {
   const updater = createStoreUpdater(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
   let settling: NodeJS.Timeout | null = null;
 
-  const planKey = (plan: ChildPlan): string => plan.map(sourceKey).toSorted().join('\n');
+  const planKey = (plan: ChildPlan): string => plan.map(getLogSourceKey).toSorted().join('\n');
 
   function start(plan: ChildPlan): void {
     const abort = new AbortController();
-    const followed = plan.flatMap((source) => tracks.get(sourceKey(source)) ?? []);
+    const followed = plan.flatMap((source) => tracks.get(getLogSourceKey(source)) ?? []);
     children.set(planKey(plan), { abort, tracks: followed });
     if (followed[0]?.source.kind === 'earlier-boot') {
       void showEarlierBoot(followed[0], follow, abort.signal);
@@ -116,7 +116,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
       gate,
       listContainers: options.listContainers,
       onStalling(source) {
-        stalling.add(sourceKey(source));
+        stalling.add(getLogSourceKey(source));
         settle();
       },
     });
@@ -125,17 +125,17 @@ export function createLogTail(options: LogTailOptions): LogTail {
   function reconcile(): void {
     settling = null;
     const sources = [...tracks.values()].map(({ source }) => source);
-    const plan = planChildren(sources, maxLogProcesses, (source) => stalling.has(sourceKey(source)));
+    const plan = planChildren(sources, maxLogProcesses, (source) => stalling.has(getLogSourceKey(source)));
     const wanted = new Set(plan.children.map(planKey));
     for (const [key, child] of children) {
       // A log that was closed and reopened in the meantime has a new track, so its process must restart.
-      const isOfOthers = child.tracks.some((track) => tracks.get(sourceKey(track.source)) !== track);
+      const isOfOthers = child.tracks.some((track) => tracks.get(getLogSourceKey(track.source)) !== track);
       if (wanted.has(key) && !isOfOthers) continue;
       child.abort.abort();
       children.delete(key);
     }
     for (const child of plan.children) if (!children.has(planKey(child))) start(child);
-    for (const { source, error } of plan.refused) tracks.get(sourceKey(source))?.refuse(error);
+    for (const { source, error } of plan.refused) tracks.get(getLogSourceKey(source))?.refuse(error);
   }
 
   function settle(): void {
@@ -167,7 +167,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
     const before = tracks;
     tracks = new Map();
     for (const source of sources) {
-      const key = sourceKey(source);
+      const key = getLogSourceKey(source);
       if (!tracks.has(key)) tracks.set(key, before.get(key) ?? open(source));
     }
     for (const [key, track] of before) {

@@ -1,4 +1,4 @@
-import { findSuccessor, type ListedContainer } from '../../domain/logs/successor.ts';
+import { findSuccessorContainer, type ListedContainer } from '../../domain/logs/successor.ts';
 import { pause } from '../pause.ts';
 import type { Gate } from './stall-watch.ts';
 import type { Track } from './track.ts';
@@ -39,7 +39,7 @@ export async function watchContainer(options: SuccessorWatchOptions): Promise<vo
     const { name } = track.current;
     known ??= listed;
     if (listed.some(({ id, isRunning }) => id === name && isRunning)) return;
-    const successor = findSuccessor(name, listed, new Set(known.map(({ id }) => id)));
+    const successor = findSuccessorContainer(name, listed, new Set(known.map(({ id }) => id)));
     if (successor === null) {
       track.stopped();
       return;

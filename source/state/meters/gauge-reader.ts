@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
-import { type Gauges, getNodeMeters, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
+import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import { getBootMarker, isSilent, type NodeRecord } from '../../domain/node.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
-import { byLoad, podUses } from '../../domain/tabs/pods.ts';
+import { type ContainerUsage, getContainerCpuPercents } from '../../domain/tabs/containers.ts';
+import { compareByLoad, getPodUsages } from '../../domain/tabs/pods.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
@@ -17,7 +17,7 @@ import { type ClusterStore, update } from '../store.ts';
 import { findSensor, type ReadOfNode, readSensor, type Sensor } from './read-sensor.ts';
 import { selectMeters } from './select-meters.ts';
 
-type Gauge = Exclude<keyof Gauges, 'recent'>;
+type Gauge = Exclude<keyof NodeGauges, 'recent'>;
 
 /** Each read starts a talosctl process. With three nodes, these intervals add up to 1.8 processes a minute. */
 const intervals: Readonly<Record<Gauge, number>> = {
@@ -45,7 +45,7 @@ interface Visit {
   readonly dueAt: Partial<Record<Gauge, number>>;
   sensor?: Sensor | 'none';
   counters?: TrafficSample | null;
-  pods?: { readonly uses: readonly ContainerUse[]; readonly at: number } | null;
+  pods?: { readonly uses: readonly ContainerUsage[]; readonly at: number } | null;
 }
 
 interface GaugeReaderOptions {
@@ -67,7 +67,7 @@ export class GaugeReader {
   readonly #abort = new AbortController();
   readonly #limit = pLimit(callsAtOnce);
   readonly #unsubscribe: () => void;
-  #wanted: WantedMeters = { rows: [], card: null };
+  #wanted: VisibleMeters = { rows: [], card: null };
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: GaugeReaderOptions) {
@@ -79,7 +79,7 @@ export class GaugeReader {
     this.#scheduleRead();
   }
 
-  readonly want = (wanted: WantedMeters): void => {
+  readonly want = (wanted: VisibleMeters): void => {
     if (isDeepStrictEqual(wanted, this.#wanted)) return;
     this.#wanted = wanted;
     this.#timer?.refresh();
@@ -140,8 +140,8 @@ export class GaugeReader {
   #forgetVisits({ nodes }: ClusterState): void {
     for (const visit of this.#visits.values()) {
       const node = nodes.byId[visit.address];
-      if (node && !isSilent(node) && getBootMarker(node) === visit.bootMarker) continue;
-      this.#show(visit, noGauges);
+      if (node && !isUnresponsive(node) && getBootMarker(node) === visit.bootMarker) continue;
+      this.#show(visit, emptyGauges);
       this.#visits.delete(visit.address);
     }
   }
@@ -165,7 +165,7 @@ export class GaugeReader {
     return due.filter(isWanted);
   }
 
-  #show(visit: Visit, values: Partial<Gauges>): void {
+  #show(visit: Visit, values: Partial<NodeGauges>): void {
     if (this.#abort.signal.aborted || this.#visits.get(visit.address) !== visit) return;
     update(this.#options.store, (state) => {
       const meters = selectMeters(state);
@@ -222,8 +222,8 @@ export class GaugeReader {
     visit.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
     if (!visit.pods) return this.#show(visit, { pods: null });
     const now = visit.pods.uses;
-    const shares = containerShares({ now, at, before: before?.uses ?? [], beforeAt: before?.at ?? 0 });
-    this.#show(visit, { pods: [...podUses(now, shares).values()].sort(byLoad) });
+    const shares = getContainerCpuPercents({ now, at, before: before?.uses ?? [], beforeAt: before?.at ?? 0 });
+    this.#show(visit, { pods: [...getPodUsages(now, shares).values()].sort(compareByLoad) });
     if (!before) this.#scheduleSecondSample(visit, 'pods');
   }
 

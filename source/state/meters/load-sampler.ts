@@ -1,11 +1,11 @@
-import { cpuPercent } from '../../domain/cpu.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getCpuPercent } from '../../domain/cpu.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import type { CpuSample, NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { memoryPercent } from '../../domain/steady.ts';
+import { getMemoryPercent } from '../../domain/steady.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -37,12 +37,12 @@ export interface LoadSampler {
 
 /** Talos numbers its CPU samples, so an unchanged version means that there is no new sample. */
 const getCpuSampleVersion = (node: NodeRecord | undefined): number | undefined =>
-  node && lastValue(node.facts.cpu)?.version;
+  node && getLastValue(node.facts.cpu)?.version;
 
 /** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
 function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
   const node = state.nodes.byId[address];
-  const percent = node?.cpuPercent === null ? cpuPercent(lastValue(node.facts.cpu), now) : null;
+  const percent = node?.cpuPercent === null ? getCpuPercent(getLastValue(node.facts.cpu), now) : null;
   if (!node || percent === null) return state;
   const next = { ...node, cpuPercent: percent, shown: { ...node.shown, cpuPercent: percent } };
   return { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } } };
@@ -50,10 +50,10 @@ function withFirstCpu(state: ClusterState, address: string, now: CpuSample): Clu
 
 function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
   const node = state.nodes.byId[address];
-  const memory = node && lastValue(node.facts.memory);
+  const memory = node && getLastValue(node.facts.memory);
   if (!memory || node.contact.state !== 'answering') return state;
   const meters = selectMeters(state);
-  const sample = { at: Date.now(), cpu, memory: memoryPercent(memory) };
+  const sample = { at: Date.now(), cpu, memory: getMemoryPercent(memory) };
   const recent = withLoadSample(getNodeMeters(meters, address).recent, sample);
   const next = { ...node, shown: { ...node.shown, cpuPercent: cpu } };
   const nodes = { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } };
@@ -86,7 +86,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     reading.delete(address);
     const now = (values.get(address) as CpuSample | undefined) ?? null;
     const wasCurrent = isCurrent(address);
-    const percent = now && wasCurrent ? cpuPercent(counters.get(address)?.sample ?? null, now) : null;
+    const percent = now && wasCurrent ? getCpuPercent(counters.get(address)?.sample ?? null, now) : null;
     counters.set(address, { sample: now, at: performance.now() });
     if (now === null || abort.signal.aborted) return false;
     update(store, (state) => withFirstCpu(state, address, now));

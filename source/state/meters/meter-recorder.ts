@@ -1,4 +1,4 @@
-import type { Meters } from '../../domain/meters/meters.ts';
+import type { ClusterMeters } from '../../domain/meters/meters.ts';
 import { recordMeters, withMovedMeters, withPastMeters } from '../../domain/meters/record.ts';
 import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
@@ -6,8 +6,8 @@ import { selectMeters } from './select-meters.ts';
 
 /** Stores the meter history across sessions. Neither method ever rejects. */
 export interface MeterStorage {
-  load(): Promise<Meters | null>;
-  save(meters: Meters): Promise<void>;
+  load(): Promise<ClusterMeters | null>;
+  save(meters: ClusterMeters): Promise<void>;
 }
 
 /** A `kill -9` loses at most this much history. */
@@ -24,7 +24,7 @@ export function startMeterRecorder(
 ): { stop(): Promise<void> } {
   // The margin allows for a read that has to wait for its turn in the schedule.
   const freshMs = pollMs + 45_000;
-  const change = (next: (meters: Meters, state: ClusterState) => Meters): void =>
+  const change = (next: (meters: ClusterMeters, state: ClusterState) => ClusterMeters): void =>
     update(store, (state) => {
       const meters = next(selectMeters(state), state);
       return meters === state.meters ? state : { ...state, meters };

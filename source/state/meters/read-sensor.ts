@@ -1,4 +1,9 @@
-import { isCpuChip, likelyCpuChips, parseSensorCelsius, toTemperatureMeter } from '../../domain/meters/gauges.ts';
+import {
+  isCpuSensorChip,
+  listLikelyCpuChips,
+  parseSensorCelsius,
+  toTemperatureMeter,
+} from '../../domain/meters/gauges.ts';
 import type { TemperatureMeter } from '../../domain/meters/meters.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 
@@ -21,10 +26,10 @@ const hwmon = '/sys/class/hwmon';
 export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'failed'> {
   const folder = await read('list', hwmon);
   if (typeof folder === 'string') return folder === 'refused' ? 'none' : folder;
-  for (const chip of likelyCpuChips(folder.value.entries)) {
+  for (const chip of listLikelyCpuChips(folder.value.entries)) {
     const name = await read('sensorFile', `${hwmon}/${chip}/name`);
     if (name === 'failed') return name;
-    if (name === 'refused' || !isCpuChip(name.value)) continue;
+    if (name === 'refused' || !isCpuSensorChip(name.value)) continue;
     const limit = await read('sensorFile', `${hwmon}/${chip}/temp1_crit`);
     if (limit === 'failed') return limit;
     const critical = limit === 'refused' ? null : parseSensorCelsius(limit.value);

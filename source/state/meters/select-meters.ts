@@ -1,4 +1,4 @@
-import { type Meters, noMeters } from '../../domain/meters/meters.ts';
+import { type ClusterMeters, emptyMeters } from '../../domain/meters/meters.ts';
 import type { ClusterState } from '../cluster.ts';
 
-export const selectMeters = ({ meters }: ClusterState): Meters => meters ?? noMeters;
+export const selectMeters = ({ meters }: ClusterState): ClusterMeters => meters ?? emptyMeters;

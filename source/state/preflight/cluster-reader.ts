@@ -1,7 +1,7 @@
-import { awaitingBootstrapMessage, awaitsBootstrap, bootstrapHint } from '../../domain/bootstrap.ts';
+import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from '../../domain/bootstrap.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { roleOfNode } from '../../domain/node.ts';
-import type { ApiServer } from '../../domain/preflight/survey.ts';
+import { getNodeRole } from '../../domain/node.ts';
+import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -51,7 +51,7 @@ function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => 
   };
 }
 
-export type ReadApiServers = (signal: AbortSignal) => Promise<readonly ApiServer[]>;
+export type ReadApiServers = (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
 
 interface ClusterReaderOptions extends ClusterSourcesOptions {
   readonly cluster: ClusterStore;
@@ -77,7 +77,7 @@ const beingRead: Failure = { kind: 'unavailable', message: 'still reading the se
 function isOpen(state: ClusterState): boolean {
   return selectNodes(state.nodes).some(
     (node) =>
-      roleOfNode(node) === 'controlplane' &&
+      getNodeRole(node) === 'controlplane' &&
       node.contact.state === 'answering' &&
       node.facts.services.status === 'loading',
   );
@@ -85,8 +85,8 @@ function isOpen(state: ClusterState): boolean {
 
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
 function findHealthCheckBlocker(state: ClusterState): Failure | null {
-  if (awaitsBootstrap(selectNodes(state.nodes))) {
-    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: bootstrapHint() };
+  if (isAwaitingBootstrap(selectNodes(state.nodes))) {
+    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: formatBootstrapHint() };
   }
   if (isOpen(state)) return beingRead;
   const silent = silentNodes(state);

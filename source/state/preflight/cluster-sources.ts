@@ -1,8 +1,8 @@
 import type { Failure } from '../../domain/failure.ts';
-import { isOfTheView } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { isClientSideFailure } from '../../domain/health.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
-import { type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from '../../domain/node.ts';
+import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { joinFirst } from '../../domain/words.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -21,7 +21,7 @@ const nobody: ReadonlySet<string> = new Set();
 
 /** A node that is going down may respond but refuse requests. */
 function isRunning({ facts }: NodeRecord): boolean {
-  return (lastValue(facts.machineStatus)?.stage ?? 'running') === 'running';
+  return (getLastValue(facts.machineStatus)?.stage ?? 'running') === 'running';
 }
 
 /**
@@ -34,15 +34,15 @@ export function selectControlPlanesToTry(
 ): readonly string[] | null {
   const nodes = selectNodes(state.nodes).filter(({ address }) => !tried.has(address));
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
-  const controlPlanes = answering.filter((node) => roleOfNode(node) === 'controlplane');
+  const controlPlanes = answering.filter((node) => getNodeRole(node) === 'controlplane');
   if (controlPlanes.length > 0) {
     const ordered = [...controlPlanes.filter(isRunning), ...controlPlanes.filter((one) => !isRunning(one))];
     return ordered.slice(0, maxControlPlanesToTry).map(({ address }) => address);
   }
   // One unreachable node says nothing about the others, but an expired certificate affects all.
-  if (state.trouble !== null && isOfTheView(state.trouble)) return [];
+  if (state.trouble !== null && isClientSideFailure(state.trouble)) return [];
   const isOpen = nodes.some(({ contact, facts }) =>
-    contact.state === 'answering' ? facts.machineType.status === 'loading' : contact.failures < triesUntilUnhealthy,
+    contact.state === 'answering' ? facts.machineType.status === 'loading' : contact.failures < failureThreshold,
   );
   return isOpen ? null : [];
 }
@@ -53,7 +53,7 @@ export function explainNoControlPlane({ trouble }: ClusterState): Failure {
 
 /** Returns text such as "m1mac" or "m1mac and 2 more", or null if every node responds or still might. */
 export function silentNodes(state: ClusterState): string | null {
-  const silent = selectNodes(state.nodes).filter(({ contact }) => contact.failures >= triesUntilUnhealthy);
+  const silent = selectNodes(state.nodes).filter(({ contact }) => contact.failures >= failureThreshold);
   return silent.length === 0 ? null : joinFirst(silent.map(nodeName), 1);
 }
 
@@ -128,7 +128,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
   function getKubeconfigOutput(): KubeconfigOutput | null {
     const [program] = survey.getState().cluster.programs;
-    const minor = getMinorVersion((program && lastValue(program.version)) ?? '');
+    const minor = getMinorVersion((program && getLastValue(program.version)) ?? '');
     if (minor === null) return null;
     return compareMinors(minor, firstWithDash) < 0 ? 'file' : 'standard output';
   }

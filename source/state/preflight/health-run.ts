@@ -1,10 +1,10 @@
-import { isAddress, toCanonicalHost } from '../../domain/address.ts';
+import { isIpAddress, toCanonicalHost } from '../../domain/address.ts';
 import { rankAddresses } from '../../domain/choose-address.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
-import { addressHints } from '../../domain/inventory.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { type Role, roleOfNode } from '../../domain/node.ts';
+import { buildAddressHints } from '../../domain/inventory.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, type NodeRole } from '../../domain/node.ts';
 import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
 import { quoteOutput } from '../../talosctl/parse/not-understood.ts';
@@ -15,23 +15,23 @@ import { selectNodes } from '../selectors.ts';
 import type { Result } from './survey-store.ts';
 
 interface Machine {
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   readonly address: string | undefined;
 }
 
 /** Uses the discovery members, which talosctl compares etcd and Kubernetes with, or else the known nodes. */
 function listHealthTargets(state: ClusterState): readonly Machine[] {
-  const members = lastValue(state.members) ?? [];
+  const members = getLastValue(state.members) ?? [];
   if (members.length > 0) {
     // etcd and Kubernetes do not know a machine by its virtual IP.
-    const hints = addressHints(selectNodes(state.nodes), {
+    const hints = buildAddressHints(selectNodes(state.nodes), {
       members,
-      etcdMembers: lastValue(state.etcdMembers),
+      etcdMembers: getLastValue(state.etcdMembers),
     });
     return members.map(({ role, addresses }) => ({ role, address: rankAddresses(addresses, hints)[0] }));
   }
   return selectNodes(state.nodes).map((node) => ({
-    role: roleOfNode(node),
+    role: getNodeRole(node),
     address: node.announced.addresses[0] ?? toCanonicalHost(node.address),
   }));
 }
@@ -39,9 +39,9 @@ function listHealthTargets(state: ClusterState): readonly Machine[] {
 /** If any machine is unknown, none are passed. talosctl then uses discovery, and it rejects non-addresses anyway. */
 function machineFlags(state: ClusterState): readonly string[] {
   const machines = listHealthTargets(state);
-  const isKnown = machines.every(({ role, address }) => role !== null && address && isAddress(address));
+  const isKnown = machines.every(({ role, address }) => role !== null && address && isIpAddress(address));
   if (!isKnown || machines.length === 0) return [];
-  const ofRole = (wanted: Role): string =>
+  const ofRole = (wanted: NodeRole): string =>
     machines.flatMap(({ role, address }) => (role === wanted && address ? [address] : [])).join();
   const [controlPlanes, workers] = [ofRole('controlplane'), ofRole('worker')];
   return [

@@ -1,7 +1,7 @@
 import type { Failure } from '../../domain/failure.ts';
 import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { triesUntilUnhealthy } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { Feed } from '../feed.ts';
@@ -54,7 +54,7 @@ function hasLost({ nodes }: ClusterState): boolean {
   const at = Date.now();
   return selectNodes(nodes).some(
     ({ sources, contact: { failures, since } }) =>
-      sources.includes('kubernetes') && failures >= triesUntilUnhealthy && at - (since ?? at) < maxFastPollDurationMs,
+      sources.includes('kubernetes') && failures >= failureThreshold && at - (since ?? at) < maxFastPollDurationMs,
   );
 }
 
@@ -112,7 +112,9 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     clearTimeout(timer);
     isLost = hasLost(cluster.getState());
     // The header shows these problems, so it must also learn quickly that they have cleared.
-    const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(({ problems = [] }) => problems.length > 0);
+    const hasProblem = getLastValue(cluster.getState().kubernetesNodes)?.some(
+      ({ problems = [] }) => problems.length > 0,
+    );
     timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
   }
 

@@ -1,9 +1,9 @@
 import pLimit from 'p-limit';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getMinorVersion } from '../../domain/minors.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
-import { isGivenUp } from '../../domain/node-facts.ts';
-import { type RecordedPast, type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
+import { hasContactTimedOut } from '../../domain/node-facts.ts';
+import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
@@ -25,11 +25,11 @@ const partsOfHung = 4;
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
-const facts = Object.keys(unreadNode) as readonly SurveyFact[];
+const facts = Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[];
 const cheapFacts = facts.filter((fact) => fact !== 'defaultVersion');
 
 /** Machine configurations get small batches, because they are long and parsing them delays key presses. */
-const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
+const nodesPerCall: Readonly<Record<NodeSurveyKey, number>> = {
   security: 25,
   configuration: 10,
   kernelArguments: 25,
@@ -56,7 +56,7 @@ export interface NodeReaderOptions {
   readonly client: TalosClient;
   readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly signal: AbortSignal;
-  readonly readPast?: () => RecordedPast;
+  readonly readPast?: () => RecordedHistory;
   /** This is called when all reads have finished. */
   readonly onIdle: () => void;
 }
@@ -68,7 +68,7 @@ function isReady({ contact, facts: { version, machineStatus } }: NodeRecord): bo
 
 /** Each Talos minor gets its own call, because a `get` reads nothing if its first node lacks the resource type. */
 function byMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
-  const groups = Map.groupBy(nodes, (node) => getMinorVersion(lastValue(node.facts.version)?.talosVersion ?? ''));
+  const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
 }
 
@@ -87,10 +87,10 @@ function toResultsByAddress<T>(
   ]);
 }
 
-const isAway = (node: NodeRecord | undefined): boolean => !node || isGivenUp(node, Date.now());
+const isAway = (node: NodeRecord | undefined): boolean => !node || hasContactTimedOut(node, Date.now());
 
 /** One hanging machine delays the whole call, so it is aborted as soon as a node is given up on, even briefly. */
-async function readUnlessNodeLost<K extends SurveyFact>(
+async function readUnlessNodeLost<K extends NodeSurveyKey>(
   { client, channel, signal }: NodeReaderOptions,
   fact: K,
   batch: readonly string[],
@@ -132,7 +132,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const isGone = (address: string): boolean => isAway(cluster.getState().nodes.byId[address]);
 
   /** Runs the read when a slot is free. Resolves to null if it was cancelled. */
-  function enqueueRead<K extends SurveyFact>(
+  function enqueueRead<K extends NodeSurveyKey>(
     fact: K,
     batch: readonly string[],
   ): Promise<Reading<SurveyValues[K]> | 'ended' | null> {
@@ -144,7 +144,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const isAnswering = (address: string): boolean =>
     cluster.getState().nodes.byId[address]?.contact.state === 'answering';
 
-  async function readBatch<K extends SurveyFact>(fact: K, whole: readonly string[]): Promise<void> {
+  async function readBatch<K extends NodeSurveyKey>(fact: K, whole: readonly string[]): Promise<void> {
     const batch = whole.filter((address) => !isGone(address));
     // The skipped nodes are read once they are back.
     for (const address of whole) if (!batch.includes(address)) begun.delete(address);

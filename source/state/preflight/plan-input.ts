@@ -1,8 +1,8 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { triesUntilUnhealthy } from '../../domain/node.ts';
-import { isGivenUp } from '../../domain/node-facts.ts';
-import type { Choices, PlanInput } from '../../domain/preflight/plan.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { failureThreshold } from '../../domain/node.ts';
+import { hasContactTimedOut } from '../../domain/node-facts.ts';
+import type { PlanInput, UpgradeChoices } from '../../domain/preflight/plan.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { withoutOwnCordons } from '../../domain/run/cordons.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -12,9 +12,9 @@ import { applyContacts } from '../updates.ts';
 
 /** A hanging machine counts as unresponsive long before its requests time out. */
 function withoutHanging(cluster: ClusterState, now: number): ClusterState {
-  const hanging = selectNodes(cluster.nodes).filter((node) => isGivenUp(node, now));
+  const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now));
   const contacts = hanging.map(({ address, contact }) => {
-    const failures = Math.max(triesUntilUnhealthy, contact.failures);
+    const failures = Math.max(failureThreshold, contact.failures);
     return [
       address,
       {
@@ -31,20 +31,20 @@ function withoutHanging(cluster: ClusterState, now: number): ClusterState {
 /** Collects everything that a plan is derived from. `now` is in ms since the epoch. */
 export function planInput(
   state: ClusterState,
-  survey: Survey,
-  choices: Choices,
+  survey: PlanSurvey,
+  choices: UpgradeChoices,
   releases: ReleaseTable,
   now: number,
 ): PlanInput {
   const cluster = withoutHanging(state, now);
   return withoutOwnCordons({
     now,
-    clusterName: lastValue(cluster.clusterName) ?? cluster.context,
+    clusterName: getLastValue(cluster.clusterName) ?? cluster.context,
     nodes: selectNodes(cluster.nodes),
     etcd: selectEtcd(cluster),
     endpoints: cluster.endpoints,
     endpoint: cluster.endpoint,
-    memberAddresses: (lastValue(cluster.members) ?? []).map(({ addresses }) => addresses),
+    memberAddresses: (getLastValue(cluster.members) ?? []).map(({ addresses }) => addresses),
     roles: cluster.roles,
     certificateNotAfter: cluster.certificateNotAfter,
     readOnly: cluster.readOnly,

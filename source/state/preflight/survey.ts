@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
-import { lastValue } from '../../domain/loaded.ts';
-import type { RecordedPast } from '../../domain/preflight/survey.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isImageName } from '../../talosctl/survey-client.ts';
 import type { Channel } from '../channel.ts';
@@ -125,7 +125,7 @@ export interface SurveyOptions {
   readonly readKubernetes: ReadKubernetes;
   readonly readApiServers: ReadApiServers;
   /** Reads past events from the audit log and the timeline. */
-  readonly readPast?: () => RecordedPast;
+  readonly readPast?: () => RecordedHistory;
 }
 
 /** A session lasts from one `start` to the next `stop`. */
@@ -211,7 +211,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
     async programVersion(signal) {
       const known = (): string | null => {
         const [program] = options.survey.getState().cluster.programs;
-        return program ? lastValue(program.version) : null;
+        return program ? getLastValue(program.version) : null;
       };
       if (known() === null) await createClusterSources({ ...options, signal }).readPrograms();
       return known();

@@ -1,17 +1,17 @@
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
-import { bytesText } from '../../domain/bytes.ts';
-import { abandoned, listClusterBackups } from '../../domain/recovery/snapshots.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import {
-  backupName,
+  buildBackupFileName,
+  buildPreChangeFileName,
+  buildUnfinishedFileName,
   getClusterFingerprint,
-  occasionName,
-  type SnapshotOccasion,
+  type PreChangeSnapshotReason,
   type SnapshotOwner,
-  unfinishedName,
 } from '../../domain/snapshot-names.ts';
-import { type DatedSnapshot, isInFuture, outdated } from '../../domain/snapshot-order.ts';
+import { type DatedSnapshot, findOutdatedSnapshots, isDatedInFuture } from '../../domain/snapshot-order.ts';
 import { makePrivateFolderSync, pathExistsSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
@@ -32,7 +32,7 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   /** The number of this cluster's snapshots to retain in the folder, or null to retain all. */
   readonly keep: number | null;
   /** The change that the snapshot is taken before. `keep` counts only snapshots of the same occasion. */
-  readonly before?: SnapshotOccasion | undefined;
+  readonly before?: PreChangeSnapshotReason | undefined;
   /** Writes an encrypted copy, or is null for no encryption. @throws a file system error. */
   readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<RunSnapshot>) | null;
   /** A folder that only this user can read, so that unencrypted data never reaches the target. */
@@ -77,7 +77,7 @@ async function tidy(
   const others = listClusterBackups(await readdir(folder), cluster).filter(
     ({ kind, file, before }) => kind === 'backup' && before === job.before && file !== newest.file,
   );
-  const { expired, earlier } = outdated(
+  const { expired, earlier } = findOutdatedSnapshots(
     others.filter(({ isProven }) => isProven),
     newest,
     keep,
@@ -91,11 +91,13 @@ async function tidy(
 async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenBackup | NotTaken> {
   const { target, cluster, encrypt, now, signal } = job;
   const { info, snapshot } = plain;
-  const encrypted = path.join(getTargetFolder(job), `${unfinishedName(cluster, now)}.age`);
+  const encrypted = path.join(getTargetFolder(job), `${buildUnfinishedFileName(cluster, now)}.age`);
   try {
     const written = encrypt ? await encrypt(snapshot.path, encrypted, signal) : snapshot;
     const dated = { at: now, revision: info?.revision ?? (await readSnapshotRevision(snapshot.path)) ?? 0 };
-    const name = job.before ? occasionName(cluster, dated, job.before) : backupName(cluster, dated, encrypt !== null);
+    const name = job.before
+      ? buildPreChangeFileName(cluster, dated, job.before)
+      : buildBackupFileName(cluster, dated, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
     const problem = await giveName(file, written.path);
     if (problem) return problem;
@@ -119,8 +121,8 @@ async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
   // With a quota, the disk can have free space that cannot be used, so it is only mentioned if it is too small.
-  const left = free < needed ? `, and ${bytesText(free)} are free` : '';
-  return `: the snapshot needs about ${bytesText(needed)}${left}`;
+  const left = free < needed ? `, and ${formatBytes(free)} are free` : '';
+  return `: the snapshot needs about ${formatBytes(needed)}${left}`;
 }
 
 /** The folder is at fault, so trying another control plane would not help. */
@@ -148,9 +150,9 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
     if ('file' in target && pathExistsSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
-      await removeAll(one, abandoned(await readdir(one), cluster, now));
+      await removeAll(one, listAbandonedSnapshots(await readdir(one), cluster, now));
     }
-    const taken = await takeSnapshot({ ...job, path: path.join(at, unfinishedName(cluster, now)) });
+    const taken = await takeSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
     if ('snapshot' in taken) return await finished(job, taken);
     return 'writeError' in taken ? await notHere(job, at, taken.writeError) : taken;
   } catch (error) {
@@ -202,7 +204,7 @@ export async function findNewest(job: NotePlace, now: number): Promise<NewestBac
   // A date in the future would hide a job that has stopped.
   return (
     candidates
-      .filter((one) => !isInFuture(one, now))
+      .filter((one) => !isDatedInFuture(one, now))
       .toSorted((a, b) => a.at - b.at)
       .at(-1) ?? null
   );

@@ -1,13 +1,18 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { type ChosenBackup, chooseBackup, listClusterBackups, mayBeSnapshot } from '../../domain/recovery/snapshots.ts';
-import { readSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
+import {
+  type ChosenBackup,
+  chooseBackup,
+  isUnattributedSnapshot,
+  listClusterBackups,
+} from '../../domain/recovery/snapshots.ts';
+import { parseSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
 
 /** The time in the name is preferred, because copying a file may change its modification time. */
 async function savedAt(folder: string, file: string): Promise<number> {
-  return readSnapshotName(file)?.at ?? (await stat(path.join(folder, file)).catch(() => null))?.mtimeMs ?? 0;
+  return parseSnapshotName(file)?.at ?? (await stat(path.join(folder, file)).catch(() => null))?.mtimeMs ?? 0;
 }
 
 /** Picks one of this cluster's snapshots in the folder. @throws a file system error. */
@@ -23,7 +28,7 @@ export async function chooseSnapshot(
   }
   const unknown = await Promise.all(
     files
-      .filter((file) => mayBeSnapshot(file, owner))
+      .filter((file) => isUnattributedSnapshot(file, owner))
       .map(async (file) => ({ file: sanitizeLine(file), at: await savedAt(folder, file) })),
   );
   const chosen = chooseBackup(own, unknown, now);

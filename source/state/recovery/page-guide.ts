@@ -1,6 +1,11 @@
 import type { MessageLine } from '../../domain/lines.ts';
-import type { RecoveryGuide } from '../../domain/recovery/guide.ts';
-import { inPhase, type RecoveryQuestion, type RecoverySession, withNote } from '../../domain/recovery/session.ts';
+import type { RecoveryUi } from '../../domain/recovery/guide.ts';
+import {
+  enterRecoveryPhase,
+  type RecoveryQuestion,
+  type RecoverySession,
+  withRecoveryNote,
+} from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 interface PageGuideOptions {
@@ -10,7 +15,7 @@ interface PageGuideOptions {
   readonly signal: AbortSignal;
 }
 
-export interface PageGuide extends RecoveryGuide {
+export interface PageGuide extends RecoveryUi {
   /** Answers the open question, provided that the ticket matches and the typed word is one it accepts. */
   answer(ticket: number, typed: string): void;
 }
@@ -40,13 +45,13 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
 
   return {
     place: 'screen',
-    phase: (phase) => void show((session) => inPhase(session, phase, Date.now())),
+    phase: (phase) => void show((session) => enterRecoveryPhase(session, phase, Date.now())),
     doing: (words) => void announce(words),
     announce,
     progress: (words) => void announce(words),
     notify: (kind, ...lines) =>
       show((session) => ({
-        ...withNote(session, { kind, lines: lines.map(sanitized) }),
+        ...withRecoveryNote(session, { kind, lines: lines.map(sanitized) }),
         running: null,
         words: kind === 'done' ? 'checking what comes next' : session.words,
       })),

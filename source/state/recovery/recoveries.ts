@@ -1,11 +1,11 @@
 import { createStore } from 'zustand/vanilla';
-import type { RecoveryGuide, RecoveryResult } from '../../domain/recovery/guide.ts';
+import type { RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import {
-  endedSession,
-  newSession,
+  createRecoverySession,
+  endRecoverySession,
   type RecoveryRequest,
   type RecoverySession,
-  recoveryNouns,
+  recoveryNounByTask,
 } from '../../domain/recovery/session.ts';
 import { type PageGuide, pageGuide } from './page-guide.ts';
 
@@ -32,7 +32,7 @@ export interface Recoveries {
 interface RecoveriesOptions {
   readonly blocker: (request: RecoveryRequest) => string | null;
   /** Performs the task. The signal is aborted when the session ends, for whatever reason. */
-  readonly work: (request: RecoveryRequest, guide: RecoveryGuide, signal: AbortSignal) => Promise<RecoveryResult>;
+  readonly work: (request: RecoveryRequest, guide: RecoveryUi, signal: AbortSignal) => Promise<RecoveryResult>;
 }
 
 export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveries {
@@ -48,7 +48,7 @@ export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveri
     setDraft: (draft) => store.setState({ draft }),
     begin(request) {
       const { session } = store.getState();
-      if (session?.result === null) return `the ${recoveryNouns[session.request.task]} is still in progress`;
+      if (session?.result === null) return `the ${recoveryNounByTask[session.request.task]} is still in progress`;
       const refusal = blocker(request);
       if (refusal !== null) return refusal;
       const ending = new AbortController();
@@ -56,10 +56,10 @@ export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveri
       const end = (result: RecoveryResult): void => {
         if (ending.signal.aborted) return;
         ending.abort();
-        change((last) => endedSession(last, result, Date.now()));
+        change((last) => endRecoverySession(last, result, Date.now()));
       };
       current = { guide, end };
-      store.setState({ session: newSession(request, Date.now()) });
+      store.setState({ session: createRecoverySession(request, Date.now()) });
       work(request, guide, ending.signal).then(end, async (error: unknown) => {
         await guide.notify('failed', error instanceof Error ? error.message : String(error));
         end({ kind: 'stopped', lines: [] });

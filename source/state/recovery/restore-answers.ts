@@ -1,8 +1,13 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { RestoreOrders } from '../../domain/recovery/restore-orders.ts';
-import { noAnswers, type RestoreAnswers, restoreLimits, restoreRisks } from '../../domain/recovery/restore-state.ts';
+import type { RestoreCommandHistory } from '../../domain/recovery/restore-orders.ts';
+import {
+  emptyRestoreAnswers,
+  type RestoreAnswers,
+  restoreRisks,
+  restoreTimeoutsMs,
+} from '../../domain/recovery/restore-state.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 
 const schema = z.object({
@@ -22,7 +27,7 @@ export interface StoredAnswers {
    * Saved answers count only if a wipe or a restore order followed them, because a user who stopped before that may
    * have changed their mind.
    */
-  read(orders: RestoreOrders, now: number): RestoreAnswers;
+  read(orders: RestoreCommandHistory, now: number): RestoreAnswers;
   write(answers: RestoreAnswers, now: number): void;
   forget(): void;
 }
@@ -40,7 +45,7 @@ export function openAnswers(stateFolder: string, cluster: string, snapshot: stri
     read({ wipes, restore }, now) {
       const { data } = schema.safeParse(tryReadJsonFile(file));
       const changedAt = Math.max(restore?.at ?? 0, ...wipes.values());
-      if (!data || changedAt < data.at || now - data.at > restoreLimits.resume) return noAnswers;
+      if (!data || changedAt < data.at || now - data.at > restoreTimeoutsMs.resume) return emptyRestoreAnswers;
       const { at, lost, accepted, choice } = data;
       firstAt = at;
       if (data.snapshot === snapshot) return { lost, accepted, choice };

@@ -1,6 +1,11 @@
-import type { KubernetesReleases } from '../../domain/kubernetes-releases.ts';
+import type { KubernetesReleaseList } from '../../domain/kubernetes-releases.ts';
 import { getMinorVersion } from '../../domain/minors.ts';
-import { listLatestPatches, listMinorsToFetch, stableVersionsIn, withdrawnIn } from '../../domain/releases/listed.ts';
+import {
+  extractStableVersions,
+  listLatestPatches,
+  listMinorsToFetch,
+  parseWithdrawnVersions,
+} from '../../domain/releases/listed.ts';
 
 interface Problem {
   readonly problem: string;
@@ -52,9 +57,9 @@ export async function readTalosList(download: Download, url: string): Promise<Ta
     fetchFactoryJson({ url, download }, 'versions?broken=true'),
   ]);
   if ('problem' in good) return good;
-  const offered = stableVersionsIn(good.value);
+  const offered = extractStableVersions(good.value);
   if (offered.length === 0) return { problem: 'the response is not a list of Talos versions' };
-  const withdrawn = 'problem' in broken ? null : withdrawnIn(broken.value, offered);
+  const withdrawn = 'problem' in broken ? null : parseWithdrawnVersions(broken.value, offered);
   return { latest: listLatestPatches(offered), withdrawn };
 }
 
@@ -67,11 +72,11 @@ const notAVersion = { problem: 'the response is not the expected Kubernetes vers
 export async function readKubernetesList(
   download: Download,
   address: string,
-  known: KubernetesReleases,
+  known: KubernetesReleaseList,
 ): Promise<{ readonly latest: readonly string[] } | Problem> {
   async function versionIn(file: string): Promise<string | Problem> {
     const response = await download(at(address, file), 3);
-    return 'problem' in response ? response : (stableVersionsIn([response.text.trim()])[0] ?? notAVersion);
+    return 'problem' in response ? response : (extractStableVersions([response.text.trim()])[0] ?? notAVersion);
   }
   const newest = await versionIn('stable.txt');
   if (typeof newest !== 'string') return newest;

@@ -1,14 +1,18 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { createStore } from 'zustand/vanilla';
-import { stableVersionsIn, withListed, withListedKubernetes } from '../../domain/releases/listed.ts';
+import {
+  extractStableVersions,
+  withFetchedKubeReleases,
+  withFetchedTalosReleases,
+} from '../../domain/releases/listed.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type Download, readKubernetesList, readTalosList } from './read-lists.ts';
 
 const day = z.iso.date();
-const versions = z.array(z.string()).max(1000).transform(stableVersionsIn);
+const versions = z.array(z.string()).max(1000).transform(extractStableVersions);
 /** An invalid field is dropped, so that it does not invalidate the rest of the file. */
 const part = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 
@@ -73,9 +77,9 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     const ofKubernetes =
       kubernetes?.address === address ? listed(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
     return {
-      ...withListed(known, listed(factory, date, latest)),
+      ...withFetchedTalosReleases(known, listed(factory, date, latest)),
       withdrawn: [...known.withdrawn, ...withdrawn],
-      kubernetes: withListedKubernetes(known.kubernetes, ofKubernetes),
+      kubernetes: withFetchedKubeReleases(known.kubernetes, ofKubernetes),
     };
   }
 

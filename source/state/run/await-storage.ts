@@ -1,7 +1,11 @@
-import { awaitedFor, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
+import { evaluateStorageWait, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import { type StatusMarks, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
+import {
+  type FirstStatusTimes,
+  type StorageBlocker,
+  summarizeStorageBlockers,
+} from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
@@ -31,7 +35,7 @@ const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
 async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { notify } = context.reporter(signal);
-  let marks: StatusMarks = new Map();
+  let marks: FirstStatusTimes = new Map();
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
@@ -39,7 +43,7 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
   while (stalledMs < stallMinutes * 60_000 && !signal.aborted) {
     const storage = await readRunStorage(context, signal);
     if (signal.aborted) break;
-    const { awaited, marks: next } = awaitedFor(context.state(), storage, marks);
+    const { awaited, marks: next } = evaluateStorageWait(context.state(), storage, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
     notify(summarizeStorageBlockers(awaited));
     if (serializeBlockers(awaited) !== serializeBlockers(last))

@@ -1,5 +1,5 @@
 import { describeRunTask } from '../../domain/run/kinds.ts';
-import { begin } from '../../domain/run/machine.ts';
+import { initRunState } from '../../domain/run/machine.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -146,7 +146,7 @@ function newJournal(
   let lock: OurLock | null = null;
   try {
     // This throws for a plan that cannot start, so that such a plan is never recorded.
-    begin(plan);
+    initRunState(plan);
     const taken = lockCluster(stateFolder, plan.clusterId, begunAt);
     if (taken.kind === 'taken') return taken.words;
     lock = taken;

@@ -1,5 +1,5 @@
-import { advance } from '../../domain/run/machine.ts';
-import type { Advance, RunEvent, RunState } from '../../domain/run/types.ts';
+import { advanceRun } from '../../domain/run/machine.ts';
+import type { RunEvent, RunState, RunTransition } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { JournalEntry } from './journal.ts';
@@ -25,7 +25,7 @@ export interface DispatcherOptions {
   readonly append: (entry: JournalEntry) => void;
   readonly state: () => RunState;
   /** This is called after recording, to apply the new state and start the effects. */
-  readonly onAdvance: (entry: JournalEntry, next: Advance) => void;
+  readonly onAdvance: (entry: JournalEntry, next: RunTransition) => void;
   readonly onFailure: () => void;
   readonly now: () => number;
   readonly retryMs: number;
@@ -38,7 +38,7 @@ interface Waiting {
 }
 
 /** A `resumed` event is always recorded, even if it changes nothing. */
-function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
+function isIdle(state: RunState, event: RunEvent, next: RunTransition): boolean {
   return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
 }
 
@@ -65,7 +65,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   /** Returns false if the event cannot be written to the journal. */
   function take({ entry, onTaken }: Waiting): boolean {
     const state = options.state();
-    const next = advance(state, entry.event);
+    const next = advanceRun(state, entry.event);
     const isNews = !isIdle(state, entry.event, next);
     try {
       if (isNews) options.append(entry);
@@ -104,7 +104,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     },
     say(event) {
       const state = options.state();
-      if (isStopped || isIdle(state, event, advance(state, event))) return false;
+      if (isStopped || isIdle(state, event, advanceRun(state, event))) return false;
       if (isStuck()) {
         isAnswerDropped = true;
         options.onFailure();

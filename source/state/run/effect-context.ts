@@ -1,5 +1,5 @@
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import type { Observation, RunEffect, RunEvent, RunNode, RunState } from '../../domain/run/types.ts';
+import type { RunEffect, RunEvent, RunNodeObservation, RunPlanNode, RunState } from '../../domain/run/types.ts';
 import type { StatusReporter } from './hands.ts';
 import type { RunTools } from './run-tools.ts';
 import type { StepHandler } from './step-hand.ts';
@@ -71,7 +71,7 @@ export interface EffectContext {
   /** Shows a message until the run advances. */
   readonly say: (words: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
-  readonly onObservation: (observation: Observation) => void;
+  readonly onObservation: (observation: RunNodeObservation) => void;
   readonly answeredAt: () => number | null;
   /** Returns the time at which the last step started, in ms. */
   readonly stepAt: () => number | null;
@@ -82,7 +82,7 @@ export const isAtWork = ({ phase, step }: RunState, ticket: number): boolean =>
   (phase === 'working' || phase === 'failed') && step?.ticket === ticket;
 
 /** An effect always applies to the current node. @throws RangeError if `address` is another node's */
-export function getCurrentRunNode({ plan, at }: RunState, address: string): RunNode {
+export function getCurrentRunNode({ plan, at }: RunState, address: string): RunPlanNode {
   const node = plan.nodes[at];
   if (node?.address !== address) throw new RangeError(`it is not the turn of ${address}`);
   return node;

@@ -1,4 +1,4 @@
-import { isInOwnDrain } from '../../domain/run/left-running.ts';
+import { isRunDrainingNode } from '../../domain/run/left-running.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -179,7 +179,7 @@ function runStep(
     () => true,
     async (signal) => {
       // The previous talos-tui may have been killed during its drain.
-      const resumed = isInOwnDrain(state()) ? drain.withUndo(of, signal) : of;
+      const resumed = isRunDrainingNode(state()) ? drain.withUndo(of, signal) : of;
       await (effect.type === 'start' ? start(signal) : stepHandler.attach(resumed, signal));
       await guard.watch(of, hasOwnDrain(state()), signal);
     },

@@ -1,18 +1,22 @@
-import { type FinalRound, nextFinalRound } from '../../domain/run/final-check.ts';
+import { type FinalCheckRound, nextFinalCheckRound } from '../../domain/run/final-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { problemSummary } from '../../domain/storage/obstacles.ts';
+import { summarizeProblems } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { betweenReadsMs, readRunStorage } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 
-async function readRound(context: EffectContext, last: FinalRound | null, signal: AbortSignal): Promise<FinalRound> {
+async function readRound(
+  context: EffectContext,
+  last: FinalCheckRound | null,
+  signal: AbortSignal,
+): Promise<FinalCheckRound> {
   const run = context.state();
   const [failures, storage] = await Promise.all([
     context.tools.handlers.findNewProblems(run, signal).catch((error: unknown) => [explainError(error)]),
     run.storage?.wasNodeDown ? readRunStorage(context, signal) : null,
   ]);
-  return nextFinalRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);
+  return nextFinalCheckRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);
 }
 
 /** Assesses the cluster after the last node, using the same wait and checks as between two nodes. */
@@ -20,12 +24,12 @@ export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
     const { notify, done } = context.reporter(signal);
-    for (let last: FinalRound | null = null; !signal.aborted; await pause(betweenReadsMs, signal)) {
-      const round: FinalRound = await readRound(context, last, signal);
+    for (let last: FinalCheckRound | null = null; !signal.aborted; await pause(betweenReadsMs, signal)) {
+      const round: FinalCheckRound = await readRound(context, last, signal);
       if (signal.aborted) return;
       const { problems, keys, isFinal } = round;
       if (isFinal) done();
-      else notify(problemSummary(problems));
+      else notify(summarizeProblems(problems));
       if (isFinal || keys.join() !== last?.keys.join()) {
         context.answer({ type: 'cluster checked', ticket, problems, isFinal });
       }

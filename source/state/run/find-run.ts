@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { actions, describeRunTask } from '../../domain/run/kinds.ts';
-import { upgradeIn } from '../../domain/run/turn.ts';
+import { describeRunTask, infoByAction } from '../../domain/run/kinds.ts';
+import { getKubeUpgrade } from '../../domain/run/turn.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -110,7 +110,8 @@ function isTakenSurely(stateFolder: string, clusterId: string): boolean {
   }
 }
 
-const doing = (task: RunTask): string => (upgradeIn(task) ? 'upgrading Kubernetes of' : actions[task.kind].gerund);
+const doing = (task: RunTask): string =>
+  getKubeUpgrade(task) ? 'upgrading Kubernetes of' : infoByAction[task.kind].gerund;
 
 /**
  * Returns a sentence about an unfinished run of this cluster, or null if no readable journal has one. If `clusterId` is

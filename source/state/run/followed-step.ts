@@ -1,6 +1,6 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { getCommandTraits, type ReportedProgress } from '../../domain/run/progress.ts';
-import type { Step } from '../../domain/run/types.ts';
+import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createUpgradeProgressParser } from '../../talosctl/parse/upgrade-progress.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -45,7 +45,7 @@ function createOutputLines(): OutputLines {
 
 export interface FollowedStepOptions {
   readonly folder: string;
-  readonly step: Step;
+  readonly step: StepAttempt;
   readonly address: string;
   /** This is the time at which the step started, in ms. */
   readonly startedAt: number;

@@ -1,10 +1,10 @@
-import { stoppable } from '../../domain/run/etcd.ts';
+import { getStopOpportunity } from '../../domain/run/etcd.ts';
 import {
   findBlockersAfterDrain,
   findLastCopyBlockers,
   findNodeStorageBlockers,
 } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, needsWholeData } from '../../domain/run/turn.ts';
+import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
@@ -94,7 +94,7 @@ async function dataObjection(
   isDrained: boolean,
   signal: AbortSignal,
 ): Promise<Objection | null> {
-  if (!needsWholeData(context.state())) return null;
+  if (!shouldAwaitStorage(context.state())) return null;
   const answer = await readRunStorage(context, signal);
   const last = findLastCopyBlockers(context.state(), answer);
   if (last.length > 0) return { reason: storageChanged(last), certainty: 'certain' };
@@ -143,7 +143,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
   const getStoppability = ({ step: { ticket } }: StepTarget) => {
     const followed = stepHandler.followed();
     const isEmpty = getCurrentStep(state())?.own.before?.isDrainedFirst === true;
-    return stoppable(followed?.ticket === ticket ? followed.told : null, isEmpty);
+    return getStopOpportunity(followed?.ticket === ticket ? followed.told : null, isEmpty);
   };
 
   async function stop(of: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
@@ -186,7 +186,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
       return asking !== null;
     },
     async watchDrain(signal) {
-      for (let losses = 0; needsWholeData(state()); ) {
+      for (let losses = 0; shouldAwaitStorage(state()); ) {
         await pause(limits.members, signal);
         const blocker = signal.aborted ? null : await dataObjection(context, true, signal);
         if (signal.aborted) break;

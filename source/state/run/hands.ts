@@ -5,12 +5,12 @@ import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
-  Action,
-  Observation,
   PendingConfirmation,
-  RunNode,
+  RunAction,
+  RunNodeObservation,
   RunOverride,
   RunPlan,
+  RunPlanNode,
   RunSnapshot,
   RunState,
 } from '../../domain/run/types.ts';
@@ -68,52 +68,62 @@ export interface EffectHandlers {
   /** Runs the preflight checks for one node and action, using only values read after the call started. */
   check(
     state: RunState,
-    node: RunNode,
-    action: Action,
+    node: RunPlanNode,
+    action: RunAction,
     report: StatusReporter,
     signal: AbortSignal,
   ): Promise<CheckResult>;
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
-  checkQuorum(state: RunState, node: RunNode, signal: AbortSignal): Promise<QuorumCheckResult>;
+  checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<QuorumCheckResult>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
-  findMachineMismatch(node: RunNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
+  findMachineMismatch(node: RunPlanNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**
    * Returns a reason if the node no longer has the configuration that the command was confirmed for. Returns null if it
    * does, or if the step applies no configuration.
    */
-  findConfigMismatch(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
+  findConfigMismatch(
+    state: RunState,
+    node: RunPlanNode,
+    action: RunAction,
+    signal: AbortSignal,
+  ): Promise<string | null>;
   /**
    * Rechecks all API servers, because a confirmation or a drain takes minutes. Returns a reason if this node's API
    * server must stay up.
    */
-  findRestartBlocker(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
+  findRestartBlocker(
+    state: RunState,
+    node: RunPlanNode,
+    action: RunAction,
+    signal: AbortSignal,
+  ): Promise<string | null>;
   /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
   findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
   /** Rereads the cluster and returns a sentence per problem that is new since the run started, storage aside. */
   findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
   /** Returns true if somebody else has ended the node's trial, or null if that cannot be read. */
-  isTrialChanged(state: RunState, node: RunNode, signal: AbortSignal): Promise<boolean | null>;
+  isTrialChanged(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<boolean | null>;
   /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
-  configurationFor(node: RunNode): string | null;
+  configurationFor(node: RunPlanNode): string | null;
   /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
-  changedPaths(node: RunNode): readonly string[];
+  changedPaths(node: RunPlanNode): readonly string[];
   /** Observes the node once. The node itself is the endpoint only if there is no other. */
-  observe(state: RunState, node: RunNode, signal: AbortSignal): Promise<Observation>;
+  observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<RunNodeObservation>;
   /**
    * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
    * Returns the reason the step must not start, or null.
    */
-  drain(state: RunState, node: RunNode, progress: DrainProgress, signal: AbortSignal): Promise<string | null>;
+  drain(state: RunState, node: RunPlanNode, progress: DrainProgress, signal: AbortSignal): Promise<string | null>;
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
-  setCordon(node: RunNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
+  setCordon(node: RunPlanNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
-  gate(plan: RunPlan, next: RunNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
+  gate(plan: RunPlan, next: RunPlanNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
   /** Returns true if Kubernetes had a storage system when it was last read for a check. */
   hasStorage(): boolean;
   /** Reads the storage systems now, before this node goes down. */
-  readStorage(node: RunNode, signal: AbortSignal): Promise<StorageReadResult>;
+  readStorage(node: RunPlanNode, signal: AbortSignal): Promise<StorageReadResult>;
   /** Collects the node's support bundle. Returns a sentence that says where it is, or why there is none. */
-  collectSupport(node: RunNode, signal: AbortSignal): Promise<string>;
+  collectSupport(node: RunPlanNode, signal: AbortSignal): Promise<string>;
   /**
    * Rereads each node's configured installer image, by address. The value is null if the configuration names no image,
    * and nodes that could not be read are left out.

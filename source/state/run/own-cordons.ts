@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as z from 'zod';
-import { lastValue } from '../../domain/loaded.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 
 /** The file lists the cordons that our own runs have left behind, for all clusters. */
@@ -22,8 +22,8 @@ export function ownCordons(stateFolder: string, clusterId: string): readonly str
 }
 
 /** Adds the cordons that our runs have left to a survey that is read only once. */
-export function withOwnCordons(survey: Survey, stateFolder: string): Survey {
-  const id = lastValue(survey.cluster.clusterId);
+export function withOwnCordons(survey: PlanSurvey, stateFolder: string): PlanSurvey {
+  const id = getLastValue(survey.cluster.clusterId);
   return id === null ? survey : { ...survey, ownCordons: ownCordons(stateFolder, id) };
 }
 

@@ -1,5 +1,5 @@
-import { isDrainedByTalos, leavesCordonToTalos } from '../../domain/run/drain-first.ts';
-import { getCurrentStep, isDrainedNow } from '../../domain/run/turn.ts';
+import { isDrainedByTalos, shouldLeaveCordonToTalos } from '../../domain/run/drain-first.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
@@ -8,7 +8,8 @@ import type { StepTarget } from './step-hand.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const hasOwnDrain = (state: RunState): boolean =>
-  getCurrentStep(state)?.own.before?.isDrainedFirst === true || (state.step?.action === 'apply' && isDrainedNow(state));
+  getCurrentStep(state)?.own.before?.isDrainedFirst === true ||
+  (state.step?.action === 'apply' && shouldDrainForKubelet(state));
 
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
 export interface OwnDrain {
@@ -80,7 +81,7 @@ export function createOwnDrain(
 
   /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
   async function handOver(of: StepTarget, warn: (problem: string) => void, signal: AbortSignal) {
-    if (!leavesCordonToTalos(of.step)) return null;
+    if (!shouldLeaveCordonToTalos(of.step)) return null;
     const left = await uncordon(of, signal);
     if (left !== null) warn(left);
     return isAtWork(state(), of.step.ticket) ? null : 'the run has ended';

@@ -1,14 +1,19 @@
 import { existsSync } from 'node:fs';
-import { type CordonedNode, cordonsLeft, isInOwnDrain, otherCordons } from '../../domain/run/left-running.ts';
+import {
+  type CordonedNode,
+  describeOtherCordons,
+  getLeftoverCordons,
+  isRunDrainingNode,
+} from '../../domain/run/left-running.ts';
 import {
   buildRunReport,
   describeDowngradeOption,
   describeNextUpgradeStep,
+  listUpgradedNodes,
   type RunReport,
-  upgradedNodes,
 } from '../../domain/run/report.ts';
-import { reportMarkdown } from '../../domain/run/report-text.ts';
-import { isComplete } from '../../domain/run/turn.ts';
+import { formatReportMarkdown } from '../../domain/run/report-text.ts';
+import { isRunComplete } from '../../domain/run/turn.ts';
 import { writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { EffectHandlers } from './hands.ts';
@@ -34,7 +39,7 @@ function writeReport(journal: string, report: RunReport, markdown: string): void
 
 /** The cluster does not show who set a cordon, so the next run would take ours for an administrator's. */
 function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly CordonedNode[]): void {
-  const left = [...cordonsLeft(state)].map(([address, isLeft]) => [
+  const left = [...getLeftoverCordons(state)].map(([address, isLeft]) => [
     address,
     isLeft && (cordoned?.some((one) => one.address === address) ?? true),
   ]);
@@ -52,16 +57,16 @@ export async function reportRun(live: Live, handlers: EffectHandlers, signal: Ab
   noteCordons(live);
   const isUpgrade = plan.nodes.some(({ image }) => image !== null);
   const installImages = isUpgrade
-    ? await handlers.installImages({ ...plan, nodes: upgradedNodes(track.state) }, signal)
+    ? await handlers.installImages({ ...plan, nodes: listUpgradedNodes(track.state) }, signal)
     : {};
   const cordoned = await handlers.listCordons(signal);
-  const isPathDone = isUpgrade && isComplete(track.state) && describeNextUpgradeStep(track.state) === null;
+  const isPathDone = isUpgrade && isRunComplete(track.state) && describeNextUpgradeStep(track.state) === null;
   const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
   // The drain's cordon was removed after the node was last observed.
-  if (isInOwnDrain(track.state)) noteCordons(live, cordoned);
+  if (isRunDrainingNode(track.state)) noteCordons(live, cordoned);
   const ours = ownCordons(getJournalStateFolder(journal), plan.clusterId);
-  live.alsoLeft = [...otherCordons(track.state, cordoned, ours), ...manifests];
+  live.alsoLeft = [...describeOtherCordons(track.state, cordoned, ours), ...manifests];
   const endedAt = track.endedAt ?? begunAt;
   const report = buildRunReport({
     state: track.state,
@@ -73,7 +78,7 @@ export async function reportRun(live: Live, handlers: EffectHandlers, signal: Ab
     alsoLeft: live.alsoLeft,
   });
   live.ended = report;
-  live.report = reportMarkdown(report, describeDowngradeOption(track.state));
+  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state));
   try {
     writeReport(journal, report, live.report);
   } catch (error) {

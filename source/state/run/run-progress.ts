@@ -1,10 +1,10 @@
 import { hasRebooted } from '../../domain/run/health.ts';
-import { advance, begin } from '../../domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../domain/run/machine.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
-import type { NodeState, Observation, RunPlan, RunState } from '../../domain/run/types.ts';
+import type { RunNodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './hands.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
@@ -25,7 +25,7 @@ export interface ProgressTrack {
 
 function createTracker(plan: RunPlan): ProgressTrack {
   return {
-    state: begin(plan).state,
+    state: initRunState(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
     milestones: null,
     stepAt: null,
@@ -58,7 +58,7 @@ function appliedAt(track: ProgressTrack, { at, event }: JournalEntry, { step }: 
 
 export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): ProgressTrack {
   return entries.reduce(
-    (track, entry) => trackAfter(track, entry, advance(track.state, entry.event).state),
+    (track, entry) => trackAfter(track, entry, advanceRun(track.state, entry.event).state),
     createTracker(plan),
   );
 }
@@ -67,7 +67,7 @@ export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): Pr
 export function withObservation(
   sightings: Sightings | null,
   state: RunState,
-  now: Observation,
+  now: RunNodeObservation,
   at: number,
 ): Sightings | null {
   if (sightings === null) return null;
@@ -83,12 +83,12 @@ export function withObservation(
   };
 }
 
-const isOver = (own: NodeState | undefined): boolean => own?.state === 'done' || own?.state === 'skipped';
+const isOver = (own: RunNodeState | undefined): boolean => own?.state === 'done' || own?.state === 'skipped';
 
 /** A failed node's turn stays open until the run ends, because the node can still be retried. */
 function turnAfter(
   turn: TurnTimes,
-  [before, after]: readonly [NodeState | undefined, NodeState | undefined],
+  [before, after]: readonly [RunNodeState | undefined, RunNodeState | undefined],
   at: number,
   hasEnded: boolean,
 ): TurnTimes {

@@ -1,6 +1,6 @@
 import { describeRunLeftovers } from '../../domain/run/left-running.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
-import type { Choice, RunEvent, RunPlan } from '../../domain/run/types.ts';
+import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
 import type { Audit } from '../audit.ts';
 import { beginRun, findNewRunBlocker, type Held, type RunPlace, resumeOrWatchRun, toRunView } from './current-run.ts';
 import { unfinishedRun } from './find-run.ts';
@@ -63,7 +63,7 @@ export interface RunDriver {
   begin(plan: RunPlan): string | null;
   /** Returns true if the typed text confirms the question with this ticket. */
   confirm(ticket: number, typed: string): boolean;
-  choose(choice: Choice): void;
+  choose(choice: RunUserChoice): void;
   pause(): void;
   resume(): void;
   /** Returns a sentence that says where the support bundle is, or why there is none. */

@@ -1,8 +1,8 @@
 import { getAutoConfirmation } from '../../domain/run/choices.ts';
-import { begin } from '../../domain/run/machine.ts';
+import { initRunState } from '../../domain/run/machine.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
-import type { Advance, RunEvent, RunPlan, RunState } from '../../domain/run/types.ts';
+import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
@@ -81,7 +81,7 @@ export interface Session {
 /** Starts a new run, whose plan must already be in the journal. */
 export function beginSession(options: SessionOptions): Session {
   const { session, startEffects: takeOn } = createSession(options, []);
-  takeOn(begin(options.plan));
+  takeOn(initRunState(options.plan));
   return session;
 }
 
@@ -104,7 +104,7 @@ interface OpenSession {
   readonly live: Live;
   readonly stepHandler: StepHandler;
   readonly dispatcher: Dispatcher;
-  readonly startEffects: (first: Advance) => void;
+  readonly startEffects: (first: RunTransition) => void;
 }
 
 function createSession(options: SessionOptions, entries: readonly JournalEntry[]): OpenSession {
@@ -161,7 +161,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
   const followTrial = createTrialClock({ tasks, answer: dispatcher.answer }, tools.now);
   const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
 
-  function take(entry: JournalEntry, next: Advance): void {
+  function take(entry: JournalEntry, next: RunTransition): void {
     const before = state();
     live.entries = [...live.entries, entry];
     live.track = trackAfter(live.track, entry, next.state);
@@ -197,7 +197,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
       finish.now();
     },
   };
-  const takeOn = ({ state: first, effects: wanted }: Advance): void => {
+  const takeOn = ({ state: first, effects: wanted }: RunTransition): void => {
     for (const effect of wanted) effects.begin(effect, first);
   };
   return { session, live, stepHandler, dispatcher, startEffects: takeOn };

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { outcomes } from '../../domain/history.ts';
-import { summaryOfChange } from '../../domain/run/change-summary.ts';
-import { inferInstalled, isLostInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
-import type { RunEvent, RunNode, RunPlan, Step, StepEnd } from '../../domain/run/types.ts';
+import { auditOutcomes } from '../../domain/history.ts';
+import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
+import { inferInstalled, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
+import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
 import { explainError, explainErrorMessage } from '../../text/file-words.ts';
@@ -18,14 +18,14 @@ interface StepNotes {
   readonly after: (of: StepTarget, outcome: string) => void;
 }
 
-const describeStepEnd = (end: StepEnd): string =>
-  end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown';
+const describeStepEnd = (end: TalosctlExit): string =>
+  end.kind === 'code' ? auditOutcomes.exited(end.code) : 'its result is unknown';
 
 function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNotes {
   const before: StepNotes['before'] = (of, outcome) => {
     const { program, endpoint, node, command } = of.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
-    const summary = summaryOfChange(of.node.task ?? plan.task, handlers.changedPaths(of.node));
+    const summary = summarizeConfigChange(of.node.task ?? plan.task, handlers.changedPaths(of.node));
     audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
   };
   return {
@@ -42,8 +42,8 @@ function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNote
 
 /** Pairs a step of the run with the node that it acts on. */
 export interface StepTarget {
-  readonly step: Step;
-  readonly node: RunNode;
+  readonly step: StepAttempt;
+  readonly node: RunPlanNode;
   /** This is when the step started, in ms, or null if it is about to start. */
   readonly startedAt: number | null;
   /** Reverts the preparations for a step that never starts. Returns an error message, or null on success. */
@@ -169,16 +169,16 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     const left = of.undo ? await of.undo() : null;
     if (of.undo && isClosed) return;
     const reason = left === null ? cause : `${cause}; ${left}`;
-    notes.after(of, outcomes.notStarted(reason));
+    notes.after(of, auditOutcomes.notStarted(reason));
     const about = { address: of.node.address, ticket: of.step.ticket };
     answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
-  function ended(of: StepTarget, end: StepEnd, told: ReportedProgress): void {
+  function ended(of: StepTarget, end: TalosctlExit, told: ReportedProgress): void {
     reportSequence(of, told);
     notes.after(of, describeStepEnd(end));
     const { ticket, action, command } = of.step;
-    const isLost = isLostInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
+    const isLost = isInterruptedInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
     // Errors of other commands may quote a machine configuration.
     const errors = action === 'upgrade' ? told.problems.map(({ message }) => message) : [];
     answer({
@@ -233,7 +233,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     async start(of, signal) {
       let state: StepState;
       try {
-        notes.before(of, outcomes.begun);
+        notes.before(of, auditOutcomes.begun);
         state = await begin(tools, of, getFolder(of));
       } catch (error) {
         // If the step's folder exists, some process has already handed the step to a supervisor.

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getCurrentStep } from '../../domain/run/turn.ts';
-import type { Observation, RunState } from '../../domain/run/types.ts';
+import type { RunNodeObservation, RunState } from '../../domain/run/types.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isAtWork } from './effect-context.ts';
 
 /** Watches the node of the current step. */
@@ -20,7 +20,7 @@ export function createWatching(context: EffectContext): Watching {
   let wake = (): void => undefined;
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
-  function observed(observation: Observation, { address, ticket }: EffectOfType<'watch'>): void {
+  function observed(observation: RunNodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
     context.onObservation(observation);
     const previous = getCurrentStep(state())?.own.seen ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
@@ -28,7 +28,7 @@ export function createWatching(context: EffectContext): Watching {
     newsAt = now();
   }
 
-  function isTimeUp({ answers }: Observation): boolean {
+  function isTimeUp({ answers }: RunNodeObservation): boolean {
     if (isStuck() || state().phase !== 'working') return false;
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
-import { unavailableDamages } from '../../domain/health/data.ts';
-import { lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
+import { listUnavailableData } from '../../domain/health/data.ts';
+import { getLastValue, loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { type ClusterStore, update } from '../store.ts';
@@ -36,7 +36,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
   function note(result: { readonly value: readonly StorageReading[] } | { readonly problem: Failure }): void {
     if (signal.aborted) return;
     update(cluster, (state) => {
-      const before = state.storage ?? loading;
+      const before = state.storage ?? loadingState;
       const storage =
         'value' in result
           ? withValue(before, result.value, Date.now(), isDeepStrictEqual)
@@ -53,9 +53,9 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
       if (!(error instanceof AppError)) throw error;
       note({ problem: error.toFailure() });
     }
-    const { storage = loading } = cluster.getState();
-    if ((lastValue(storage) ?? []).length === 0 || signal.aborted) return;
-    const waitMs = unavailableDamages(storage).length > 0 ? unavailableIntervalMs : intervalMs;
+    const { storage = loadingState } = cluster.getState();
+    if ((getLastValue(storage) ?? []).length === 0 || signal.aborted) return;
+    const waitMs = listUnavailableData(storage).length > 0 ? unavailableIntervalMs : intervalMs;
     timer = setTimeout(() => void read(kubeconfig, timeoutMs), waitMs);
   }
 

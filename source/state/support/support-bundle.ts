@@ -1,7 +1,7 @@
 import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { isFrom } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { stripErrorPrefixes } from '../../talosctl/failures.ts';
@@ -44,7 +44,7 @@ const firstEncrypting = '1.14';
 
 /** Such a talosctl also encrypts by default. `version` is null if it is unknown. */
 export function encryptsBundles(version: string | null): boolean {
-  return isFrom(firstEncrypting, version) === true;
+  return isAtLeastMinor(firstEncrypting, version) === true;
 }
 
 /** The name is unique to the millisecond. */

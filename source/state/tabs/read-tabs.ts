@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getMinorVersion } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -34,7 +34,7 @@ const isOneText = (command: readonly string[]): boolean => command.join(' ').end
 /** A `get` reads no node if its first node lacks the resource, so each Talos minor gets its own call. */
 function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
   const minors = Map.groupBy(nodes, ({ facts }) =>
-    getMinorVersion(lastValue(facts.version)?.talosVersion ?? ''),
+    getMinorVersion(getLastValue(facts.version)?.talosVersion ?? ''),
   ).values();
   return [...minors].flatMap((group) =>
     inGroups(

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
@@ -43,7 +43,7 @@ const isForAll = ({ kind, answered }: NodeFailure): boolean => kind === 'permiss
 /** Returns null if the part has no value yet. */
 function getLastPartValue(name: string, { readings }: TabsState): unknown {
   const loaded = readings[JSON.stringify([name])]?.loaded;
-  return loaded ? lastValue(loaded) : null;
+  return loaded ? getLastValue(loaded) : null;
 }
 
 /** Reads the missing details of another part's items, a few at a time. */

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
-import { type Loaded, lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { getLastValue, type Loaded, loadingState, withError, withValue } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosVersionRange } from '../../talosctl/tabs/part.ts';
 import { getPart, type PartName, type PartRequest, type PartValue } from '../../talosctl/tabs/parts.ts';
@@ -33,7 +33,7 @@ export function partKey({ part, words }: PartRequest): string {
   return JSON.stringify([part, ...words]);
 }
 
-const unread: PartReading<never> = { loaded: loading, at: null, previous: null };
+const unread: PartReading<never> = { loaded: loadingState, at: null, previous: null };
 
 export function getPartReading<K extends PartName>(
   { readings }: Pick<TabsState, 'readings'>,
@@ -57,7 +57,7 @@ function next(before: PartReading<unknown>, result: PartResult, at: number): Par
   }
   const loaded = withValue(before.loaded, result.value, at, isDeepStrictEqual);
   // The previous value is recorded even if it is unchanged, because a rate needs two points in time.
-  const previous = before.at === null ? null : { value: lastValue(before.loaded), at: before.at };
+  const previous = before.at === null ? null : { value: getLastValue(before.loaded), at: before.at };
   return { loaded, at, previous };
 }
 
@@ -82,12 +82,12 @@ export function findUnsupportedError(
   node: NodeRecord | undefined,
   { since, before }: TalosVersionRange,
 ): Failure | null {
-  const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
+  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
   const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
-  if (since !== undefined && isFrom(since, version) === false) {
+  if (since !== undefined && isAtLeastMinor(since, version) === false) {
     return unknown(`Talos ${version} does not have this: it was added in ${since}`);
   }
-  return before !== undefined && isFrom(before, version) === true
+  return before !== undefined && isAtLeastMinor(before, version) === true
     ? unknown(`Talos ${version} does not have this: it was removed in ${before}`)
     : null;
 }

@@ -1,21 +1,21 @@
 import pLimit from 'p-limit';
-import { getLoadError, lastValue } from '../../domain/loaded.ts';
-import { isContainer, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { type Allowed, findPermissionBlocker } from '../../domain/roles.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { isContainerNode, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { findPermissionBlocker, type SessionPermissions } from '../../domain/roles.ts';
 import { parseDmesg } from '../../domain/timeline/boots.ts';
-import { filterNotesByKind, notesByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
+import { filterNotesByKind, groupNotesByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
 import {
-  changedServices,
-  logNote,
+  createLogNote,
+  findNewConfigChange,
+  findNewMemoryKills,
+  findPastServiceFailures,
+  findPodNameByUid,
+  listChangedServices,
   type MachineHistoryContext,
-  newConfiguration,
-  newKills,
-  pastFailures,
-  podNameIn,
 } from '../../domain/timeline/remembered.ts';
 import type { MemoryKill } from '../../domain/timeline/types.ts';
-import { listed } from '../../domain/words.ts';
+import { formatNameList } from '../../domain/words.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { keptLog, noKeptLog } from '../logs/kept-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
@@ -37,7 +37,7 @@ export interface Asker {
   readRecent(
     nodes: readonly NodeRecord[],
     only: ReadonlySet<string> | null,
-    allowed: Allowed,
+    allowed: SessionPermissions,
     signal: AbortSignal,
   ): Promise<void>;
   /** Describes what could not be read, and why. */
@@ -70,16 +70,16 @@ async function read<K extends PartName>(
   const states = await readTabs(nodes, [{ part, words }], round);
   return (round.signal.aborted ? [] : targets).map((one) => {
     const { loaded } = getPartReading(states.get(one.node.address) ?? noReadings, part, words);
-    return { one, value: lastValue(loaded), error: getLoadError(loaded) };
+    return { one, value: getLastValue(loaded), error: getLoadError(loaded) };
   });
 }
 
 /** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
 async function noteKills(one: MachineHistoryContext, kills: readonly MemoryKill[], round: Round): Promise<void> {
-  const fresh = newKills(one, kills);
+  const fresh = findNewMemoryKills(one, kills);
   const [pods] = fresh.some(({ podUid }) => podUid !== null) ? await read([one], 'list', ['/var/log/pods'], round) : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
-  round.book.add(fresh.map((kill) => ({ ...kill, pod: podNameIn(directories, kill.podUid) })));
+  round.book.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
 }
 
 /** One directory listing covers all machines, whereas reading the log takes two calls for each. */
@@ -110,7 +110,7 @@ async function readDmesg(targets: readonly MachineHistoryContext[], round: Round
 
 async function readConfigurations(
   targets: readonly MachineHistoryContext[],
-  allowed: Allowed,
+  allowed: SessionPermissions,
   round: Round,
 ): Promise<void> {
   const unknown = 'configuration changes made elsewhere are unknown';
@@ -122,12 +122,12 @@ async function readConfigurations(
   }
   for (const { one, value, error } of await read(targets, 'configurationAt', [], round)) {
     if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
-    round.book.add(newConfiguration(one, value));
+    round.book.add(findNewConfigChange(one, value));
   }
 }
 
 async function readServices(targets: readonly MachineHistoryContext[], round: Round): Promise<void> {
-  const changed = targets.flatMap((one) => changedServices(one, round.since).map((id) => ({ one, id })));
+  const changed = targets.flatMap((one) => listChangedServices(one, round.since).map((id) => ({ one, id })));
   for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
     const histories = await read(
       some.map(({ one }) => one),
@@ -135,7 +135,7 @@ async function readServices(targets: readonly MachineHistoryContext[], round: Ro
       [id],
       round,
     );
-    for (const { one, value } of histories) round.book.add(pastFailures(one, id, value?.events ?? []));
+    for (const { one, value } of histories) round.book.add(findPastServiceFailures(one, id, value?.events ?? []));
   }
 }
 
@@ -144,7 +144,9 @@ function describeReadProblems(problems: Round['problems'], nodes: readonly NodeR
     nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
   );
   const lines = [...Map.groupBy(all, ({ problem }) => problem)].map(([problem, some]) =>
-    some.length === nodes.length ? `${problem}` : `${listed(some.map(({ node }) => nodeName(node)))}: ${problem}`,
+    some.length === nodes.length
+      ? `${problem}`
+      : `${formatNameList(some.map(({ node }) => nodeName(node)))}: ${problem}`,
   );
   const large = `with more than ${smallCluster} nodes, kernel logs are only read from machines that rebooted or changed`;
   return nodes.length > smallCluster ? [...lines, large] : lines;
@@ -164,7 +166,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
   const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
   function askable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
-    const { of } = notesByMachine(book.all(), nodes);
+    const { of } = groupNotesByMachine(book.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
       const boot = getCurrentBootNote(node, notes, now());
@@ -179,7 +181,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     askable(nodes).filter((one) => {
       const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
       const isRead = filterNotesByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
-      const isWanted = !isContainer(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
+      const isWanted = !isContainerNode(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
       return (
         isWanted &&
         !isRead &&
@@ -203,7 +205,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
       return;
     }
     problems.log.delete(address);
-    book.add([logNote(one, result.boots)]);
+    book.add([createLogNote(one, result.boots)]);
     await noteKills(
       one,
       result.boots.flatMap(({ memoryKills }) => memoryKills),
@@ -223,7 +225,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
       const isFew = targets.length <= smallCluster;
       // A container has the kernel log of its host.
       const logged = targets.filter(
-        (one) => !isContainer(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
+        (one) => !isContainerNode(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
       );
       await readDmesg(logged.slice(0, smallCluster), createRound(signal));
       await readConfigurations(targets, allowed, createRound(signal));

@@ -1,8 +1,8 @@
 import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { hash } from '../../domain/hash.ts';
-import { getNoteEndTime, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { hashText } from '../../domain/hash.ts';
+import { getNoteEndTime, maxTimelineAgeMs, periodKinds, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -36,7 +36,7 @@ const noteSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('spell'),
     machine: machine.nullable(),
-    what: z.enum(spellKinds),
+    what: z.enum(periodKinds),
     subject: text,
     reason: message,
     at,
@@ -65,7 +65,7 @@ const noteSchema = z.discriminatedUnion('kind', [
 export const timelineFolder = (
   stateFolder: string,
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
-): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hash(context).toString(16)}`);
+): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hashText(context).toString(16)}`);
 
 /** Writes the newest notes that fit in a file. File system errors are thrown. */
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
@@ -121,7 +121,7 @@ export function readNoteFiles(
   let room = maxFolderBytes;
   for (const { name, stats } of listed) {
     const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, blockBytes)];
-    if (now - writtenAt > timelineMs || bytes > maxFileBytes || room < bytes) {
+    if (now - writtenAt > maxTimelineAgeMs || bytes > maxFileBytes || room < bytes) {
       orNothing(() => [rmSync(file)]);
       continue;
     }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { getNoteEndTime, noteKey, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { getNoteEndTime, getNoteKey, maxTimelineAgeMs, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { explainError } from '../../text/file-words.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
@@ -31,12 +31,12 @@ export function openNotebook(folder: string, now: () => number): Notebook {
   function reload(): void {
     files = readNoteFiles(folder, name, now(), files);
     others = new Map(
-      files.flatMap(({ notes, writtenAt }) => notes.map((note) => [noteKey(note), { note, writtenAt }] as const)),
+      files.flatMap(({ notes, writtenAt }) => notes.map((note) => [getNoteKey(note), { note, writtenAt }] as const)),
     );
   }
 
   function addOne(note: TimelineNote): boolean {
-    const key = noteKey(note);
+    const key = getNoteKey(note);
     const stored = others.get(key);
     const isNew = !isDeepStrictEqual(own.get(key) ?? stored?.note, note);
     if (isNew || (!own.has(key) && now() - (stored?.writtenAt ?? 0) > renewMs)) {
@@ -54,7 +54,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
     save() {
       if (isSaved) return null;
       for (const [key, note] of own) {
-        if (!stateNoteKinds.includes(note.kind) && now() - getNoteEndTime(note) > timelineMs) own.delete(key);
+        if (!stateNoteKinds.includes(note.kind) && now() - getNoteEndTime(note) > maxTimelineAgeMs) own.delete(key);
       }
       try {
         writeNotes(folder, name, [...own.values()]);

@@ -1,4 +1,4 @@
-import { isFrom } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
 import type { Channel } from '../channel.ts';
@@ -12,7 +12,7 @@ interface BootsOptions {
   readonly since?: number;
 }
 
-export const mayKeepBoots = (talosVersion: string | null): boolean => isFrom('1.12', talosVersion) !== false;
+export const mayKeepBoots = (talosVersion: string | null): boolean => isAtLeastMinor('1.12', talosVersion) !== false;
 
 /** Returns the boots in a machine's saved kernel log, oldest first. The last one is the current boot. */
 export async function readBoots(

@@ -2,13 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { minuteMs } from '../../domain/duration.ts';
-import { type PastChange, placeChanges } from '../../domain/history.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { hasBooted } from '../../domain/node.ts';
-import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
+import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { hasBootMarkerChanged } from '../../domain/node.ts';
+import { buildTimelineEntries, findUnexpectedBoots, type TimelineInput } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { filterNotesByKind, withoutPartialWatches } from '../../domain/timeline/notes.ts';
-import { buildBaselineNotes, type ClusterMoment, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
+import {
+  buildBaselineNotes,
+  type TimelineObservation,
+  trackPeriods,
+  type WatchState,
+} from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectHealthByKey } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -38,7 +43,7 @@ export interface Recorder {
   again(): void;
   /** Reads the timeline once, for a CLI command. */
   read(signal: AbortSignal): Promise<Timeline>;
-  /** Returns `unexpectedBoots` for the doctor, after reading the due logs of machines booted after `since`. */
+  /** Returns `findUnexpectedBoots` for the doctor, after reading the due logs of machines booted after `since`. */
   readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   stop(): void;
 }
@@ -49,7 +54,7 @@ const gatherMs = 1000;
 /** The history is read after this long, even if some node has neither responded nor failed. */
 const patienceMs = 15_000;
 
-const toClusterMoment = (state: ClusterState, at: number): ClusterMoment => ({
+const toClusterMoment = (state: ClusterState, at: number): TimelineObservation => ({
   at,
   nodes: selectNodes(state.nodes),
   etcd: selectEtcd(state),
@@ -67,9 +72,11 @@ function withNews(state: ClusterState, before: ClusterState): readonly string[] 
   const [current, earlier] = [selectHealthByKey(state), selectHealthByKey(before)];
   return state.nodes.ids.filter((address) => {
     const [old, node] = [before.nodes.byId[address], state.nodes.byId[address]];
-    const [then, memory] = [old, node].map((one) => one && lastValue(one.facts.memory));
+    const [then, memory] = [old, node].map((one) => one && getLastValue(one.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
-    return hasFreed || hasBooted(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey;
+    return (
+      hasFreed || hasBootMarkerChanged(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey
+    );
   });
 }
 
@@ -83,19 +90,19 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   const asker = createAsker(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */
   const inTurn = pLimit(1);
-  let watching: Watching | null = null;
+  let watching: WatchState | null = null;
   const nodes = () => selectNodes(cluster.getState().nodes);
   const input = (): TimelineInput => ({
     notes: known(),
     nodes: nodes(),
-    changes: placeChanges(options.readChanges(), nodes()),
+    changes: mapChangesToNodes(options.readChanges(), nodes()),
     now: watching?.watch.until ?? now(),
   });
 
   /** Returns true if anything other than the time has changed. */
   function observe(isLive: boolean): boolean {
     const moment = toClusterMoment(cluster.getState(), now());
-    const { ended, watching: next } = watchSpells(watching, moment);
+    const { ended, watching: next } = trackPeriods(watching, moment);
     const hasChanged =
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
@@ -108,7 +115,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     observe(isLive);
     const unsaved = book.save();
     const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
-    const entries = timelineEntries({ ...input(), notes });
+    const entries = buildTimelineEntries({ ...input(), notes });
     const first = 'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
     const missing = [
       ...(unsaved === null ? [] : [unsaved]),
@@ -241,7 +248,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       // The program may be ending, and its files may already be gone.
       if (!signal.aborted) record().book.save();
       live?.publish();
-      return unexpectedBoots(record().input());
+      return findUnexpectedBoots(record().input());
     },
   };
 }

@@ -1,13 +1,13 @@
 import { toCanonicalHost } from '../../domain/address.ts';
-import type { ApiServer } from '../../domain/preflight/survey.ts';
+import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
 import {
   type ApiServerState,
   assessApiServerReliability,
   assessApiServerState,
-  type Readyz,
+  type ReadyzResult,
 } from '../../domain/upgrade-k8s/serving.ts';
-import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
+import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Feed } from '../feed.ts';
 import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
@@ -30,7 +30,7 @@ export interface ControlPlanesOptions {
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
-  ) => Promise<Readyz>;
+  ) => Promise<ReadyzResult>;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
@@ -44,9 +44,9 @@ export interface ControlPlanes {
   /** `pods` are the same node's static pods, which decide the state if the server cannot be reached. */
   readonly readServer: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
   /** Reads every control plane. Even with a fixed node list, etcd's member list reveals the others. */
-  readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneNow[]>;
+  readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneStatus[]>;
   /** Works like `readAll`, but returns only whether each API server is serving. */
-  readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServer[]>;
+  readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
 }
 
 export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
@@ -76,7 +76,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     return ports.get(address) ?? defaultApiPort;
   }
 
-  async function probe(address: string, port: number, signal: AbortSignal): Promise<Readyz> {
+  async function probe(address: string, port: number, signal: AbortSignal): Promise<ReadyzResult> {
     const read = kubeconfig === null ? await kubeconfigNow(survey, cluster, signal) : { value: kubeconfig };
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
     const readyz = await requestReadyz(
@@ -106,7 +106,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     return assessApiServerState({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
   }
 
-  async function readAll(signal: AbortSignal): Promise<readonly ControlPlaneNow[]> {
+  async function readAll(signal: AbortSignal): Promise<readonly ControlPlaneStatus[]> {
     const members = selectMembers(cluster.getState());
     const all = await readPods(
       members.flatMap(({ address }) => address ?? []),

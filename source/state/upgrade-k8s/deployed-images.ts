@@ -1,6 +1,6 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { roleOfNode } from '../../domain/node.ts';
-import { imagesOfTalos, olderImages } from '../../domain/upgrade-k8s/manifests.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole } from '../../domain/node.ts';
+import { getBootstrapImages, listOutdatedImages } from '../../domain/upgrade-k8s/manifests.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
@@ -18,13 +18,13 @@ const manifests = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as c
 /** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
 export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptions): Promise<Deployed> {
   const nodes = selectNodes(cluster.getState().nodes);
-  const planes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
+  const planes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const [pods, named] = await Promise.all([
     readTabs(nodes, [{ part: 'pods', words: [] }], options),
     readTabs(planes, [manifests], options),
   ]);
   const running = [...pods].flatMap(([address, read]) =>
-    (lastValue(getPartReading(read, 'pods').loaded) ?? [])
+    (getLastValue(getPartReading(read, 'pods').loaded) ?? [])
       .filter(({ isInPod, pid, id }) => isInPod && pid !== null && id.startsWith('kube-system/'))
       .map(({ id, image }) => ({ address, id, image })),
   );
@@ -36,8 +36,8 @@ export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptio
     proxies: new Map(
       running.filter(({ id }) => /:kube-proxy\b/.test(id)).map(({ address, image }) => [address, image]),
     ),
-    older: olderImages(
-      specs.map(imagesOfTalos),
+    older: listOutdatedImages(
+      specs.map(getBootstrapImages),
       running.map(({ image }) => image),
     ),
   };

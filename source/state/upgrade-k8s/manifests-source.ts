@@ -1,5 +1,9 @@
 import { createStore } from 'zustand/vanilla';
-import type { ManifestsEnd, ManifestsGuide, ManifestsProgress } from '../../domain/upgrade-k8s/manifests-guide.ts';
+import type {
+  ManifestsOutcome,
+  ManifestsProgress,
+  ManifestsPrompter,
+} from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** Drives the update of the manifests that Talos deploys. */
@@ -13,7 +17,7 @@ export interface ManifestsSource {
 
 /** Stores the messages and questions of a manifests update for a page. It continues while the page is closed. */
 export function createManifestsSource(
-  offer: (guide: ManifestsGuide) => Promise<ManifestsEnd>,
+  offer: (guide: ManifestsPrompter) => Promise<ManifestsOutcome>,
   now: () => number,
 ): ManifestsSource {
   const store = createStore<ManifestsProgress>()(() => ({
@@ -24,7 +28,7 @@ export function createManifestsSource(
   }));
   let respond: ((isAgreed: boolean) => void) | null = null;
   const work = (words: string) => ({ words, since: now() });
-  const guide: ManifestsGuide = {
+  const guide: ManifestsPrompter = {
     say: async (more) => store.setState(({ lines }) => ({ lines: [...lines, ...more] })),
     doing: async (words) => store.setState({ work: work(words) }),
     ask: (question) =>
@@ -33,7 +37,7 @@ export function createManifestsSource(
         store.setState({ question, work: null });
       }),
   };
-  async function run(): Promise<ManifestsEnd> {
+  async function run(): Promise<ManifestsOutcome> {
     try {
       return await offer(guide);
     } catch (error) {

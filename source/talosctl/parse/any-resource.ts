@@ -1,19 +1,19 @@
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import {
+  applyWatchEvents,
+  emptyResourceWatch,
   isSafeArgument,
-  isSensitiveName,
-  noWatch,
+  isSensitiveTypeName,
   type PrintColumn,
   type ResourceField,
   type ResourceTable,
-  type ResourceText,
   type ResourceType,
   type ResourceWatch,
+  type ResourceYaml,
   type WatchEvent,
-  withWatchEvents,
 } from '../../domain/tabs/resources.ts';
-import { redactedBy, withHiddenMarks } from '../../domain/tabs/secrets.ts';
+import { redactedAnnotation, replaceRedactedMarkers } from '../../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
 import { unquoteConfigSpec, withoutConfigurationSecrets } from './configuration-text.ts';
@@ -84,7 +84,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
         title: displayType,
         aliases,
         namespace: defaultNamespace,
-        isSensitive: sensitivity === 'sensitive' || isSensitiveName(name),
+        isSensitive: sensitivity === 'sensitive' || isSensitiveTypeName(name),
         columns: printColumns.map(toPrintColumn),
       },
     ];
@@ -102,7 +102,7 @@ const isMachineConfigType = (type: string | null): boolean => type?.startsWith('
 const unparsedResourceFields = { type: null, isRedacted: false, specText: null, hiddenSpecText: null } as const;
 
 /** Parses `get TYPE ID -o yaml`. A machine configuration's spec is one quoted line, so it is extracted. */
-export function parseResourceText(printed: string): ResourceText {
+export function parseResourceText(printed: string): ResourceYaml {
   const text = sanitizeText(printed.slice(0, maxResourceTextLength)).trimEnd();
   let type: string | null;
   let isRedacted: boolean;
@@ -113,7 +113,7 @@ export function parseResourceText(printed: string): ResourceText {
     // Aliases are not followed, because a few lines of them can expand to billions.
     const whole = toRecord(document.toJS({ maxAliasCount: 0 }));
     const { type: name, annotations } = toRecord(whole.metadata);
-    isRedacted = redactedBy in toRecord(annotations);
+    isRedacted = redactedAnnotation in toRecord(annotations);
     type = typeof name === 'string' ? sanitizeLine(name).toLowerCase() : null;
     told = isMachineConfigType(type) ? unquoteConfigSpec(whole.spec) : whole.spec;
   } catch {
@@ -122,7 +122,7 @@ export function parseResourceText(printed: string): ResourceText {
   const spec = typeof told === 'string' && told.includes('\n') ? told : null;
   const hidden = spec !== null && isMachineConfigType(type) ? withoutConfigurationSecrets(spec) : null;
   return {
-    text: isRedacted ? withHiddenMarks(text) : text,
+    text: isRedacted ? replaceRedactedMarkers(text) : text,
     type,
     isRedacted,
     specText: spec && sanitizeText(spec).trimEnd(),
@@ -138,7 +138,7 @@ export interface WatchParserState {
   readonly hasGaps?: true;
 }
 
-export const initialWatchParserState: WatchParserState = { watch: noWatch, rest: '' };
+export const initialWatchParserState: WatchParserState = { watch: emptyResourceWatch, rest: '' };
 
 /** An unfinished object with more characters than this is discarded. */
 const maxPendingLength = 4_000_000;
@@ -195,10 +195,10 @@ function parseWatchEvent(object: unknown): WatchEvent | null {
   const { event, metadata, spec } = parsed.data;
   const { updated, annotations, ...resource } = metadata;
   const at = Date.parse(updated ?? '');
-  const isRedacted = redactedBy in (annotations ?? {});
+  const isRedacted = redactedAnnotation in (annotations ?? {});
   const fields = flattenSpec(spec).map(({ path, text: own }) => ({
     path,
-    text: isRedacted ? withHiddenMarks(own) : own,
+    text: isRedacted ? replaceRedactedMarkers(own) : own,
   }));
   return { event, at: Number.isNaN(at) ? null : at, resource: { ...resource, fields } };
 }
@@ -213,7 +213,7 @@ export function parseWatchChunk({ watch, rest, hasGaps }: WatchParserState, chun
   const { objects, broken } = parseJsonStream(all.slice(0, end + 3));
   const events = objects.map(parseWatchEvent).filter((event) => event !== null);
   return {
-    watch: withWatchEvents(watch, events),
+    watch: applyWatchEvents(watch, events),
     rest: all.slice(end + 3),
     ...gaps(broken || events.length < objects.length),
   };

@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { isFields } from '../../domain/fields.ts';
+import { isPlainObject } from '../../domain/fields.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */
@@ -80,7 +80,7 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
       return { reason: 'recursive aliases', line };
     }
     if (value === null) continue;
-    if (!isFields(value)) return { reason: 'a document without fields', line };
+    if (!isPlainObject(value)) return { reason: 'a document without fields', line };
     const kind = toNonEmptyString(value.kind);
     documents.push({ kind: kind ?? 'v1alpha1', name: kind === null ? null : toNonEmptyString(value.name), value });
   }

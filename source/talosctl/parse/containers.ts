@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/age.ts';
-import { isUsableName } from '../../domain/logs/source.ts';
+import { isSafeLogName } from '../../domain/logs/source.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
-import type { Container, ContainerUse, ImageName, StaticPod } from '../../domain/tabs/containers.ts';
+import type { Container, ContainerUsage, ImageListRow, StaticPod } from '../../domain/tabs/containers.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
 import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
@@ -29,7 +29,7 @@ export function parseContainerName(row: TalosctlRow): ContainerName | 'no contai
   if (ID === undefined || STATUS === undefined) return null;
   if (!treePrefixPattern.test(ID)) return 'no container';
   const id = ID.replace(treePrefixPattern, '');
-  if (!isUsableName(id)) return 'no container';
+  if (!isSafeLogName(id)) return 'no container';
   return { id, name: sanitizeLine(id), isRunning: STATUS === 'CONTAINER_RUNNING' };
 }
 
@@ -54,7 +54,7 @@ export function parseContainerRow(row: TalosctlRow): Container | null {
 }
 
 /** Parses a row of `talosctl stats [-k]`. MEMORY(MB) has two decimals, and CPU is in nanoseconds. */
-export function parseContainerStatsRow(row: TalosctlRow): ContainerUse | null {
+export function parseContainerStatsRow(row: TalosctlRow): ContainerUsage | null {
   const { ID } = row;
   const memory = Number(row['MEMORY(MB)'] || Number.NaN);
   const cpu = Number(row.CPU || Number.NaN);
@@ -123,7 +123,7 @@ export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) 
   });
 
 /** Parses a row of `talosctl image list`. The LABELS column was added in talosctl 1.13. */
-export function parseImageRow(row: TalosctlRow): ImageName | null {
+export function parseImageRow(row: TalosctlRow): ImageListRow | null {
   const name = sanitizeLine(row.IMAGE ?? '');
   if (name === '') return null;
   const createdAt = Date.parse(row.CREATED ?? '');

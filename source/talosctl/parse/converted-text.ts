@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
-import { type FieldPath, fieldPath } from '../../domain/convert/old-form.ts';
-import type { FilePlan } from '../../domain/convert/plan.ts';
-import { subsystems } from '../../domain/convert/rules.ts';
+import { type FieldPath, parseFieldPath } from '../../domain/convert/old-form.ts';
+import type { FileConversionPlan } from '../../domain/convert/plan.ts';
+import { convertibleSubsystems } from '../../domain/convert/rules.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
 import {
   findYamlPair,
@@ -134,7 +134,7 @@ function mergeDocuments(documents: readonly NewDocument[]): readonly NewDocument
 
 /** These sections may lose only some of their fields. */
 const partlyMovedSections: readonly FieldPath[] = [
-  ...new Set(subsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
+  ...new Set(convertibleSubsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
 ]
   .flatMap((place) => place.split('.').map((_, index, steps) => steps.slice(0, index + 1)))
   .concat([[]]);
@@ -176,7 +176,7 @@ interface ConversionEdits {
 function collectOrphanedComments(
   text: string,
   main: YAML.Document,
-  moves: FilePlan['moves'],
+  moves: FileConversionPlan['moves'],
   removals: readonly TextEdit[],
   written: string,
 ): ReadonlyMap<string, string> {
@@ -198,7 +198,7 @@ function collectOrphanedComments(
   };
   const [first] = moves.flatMap((move) => move.documents);
   for (const { places, documents } of moves) {
-    const own = places.flatMap((place) => findYamlPair(main.contents, fieldPath(place)) ?? []);
+    const own = places.flatMap((place) => findYamlPair(main.contents, parseFieldPath(place)) ?? []);
     keep(
       own.map((pair) => buildLineRemoval(text, pair)),
       documents[0] ?? first,
@@ -209,14 +209,14 @@ function collectOrphanedComments(
   return found;
 }
 
-function buildConversionEdits(text: string, { moves }: FilePlan): ConversionEdits {
+function buildConversionEdits(text: string, { moves }: FileConversionPlan): ConversionEdits {
   const documents = [...YAML.parseAllDocuments(text, verbatimYamlOptions)] as YAML.Document.Parsed[];
   const main = documents.find(isMainDocument);
   if (!main) return { edits: [], added: [] };
   const style = detectYamlStyle(text);
   const paths = findPathsToRemove(
     main,
-    moves.flatMap(({ places }) => places.map(fieldPath)),
+    moves.flatMap(({ places }) => places.map(parseFieldPath)),
   );
   const removed = paths.flatMap((path) => findYamlPair(main.contents, path) ?? []);
   const removals = paths.flatMap((path) => buildFieldRemoval(text, main.contents, path, removed));
@@ -249,7 +249,7 @@ function buildConversionEdits(text: string, { moves }: FilePlan): ConversionEdit
 }
 
 /** Returns the new documents for a file that the user has to change by hand. */
-export function formatNewDocuments(text: string, { moves }: FilePlan): string {
+export function formatNewDocuments(text: string, { moves }: FileConversionPlan): string {
   const main = [...YAML.parseAllDocuments(text, verbatimYamlOptions)].find(isMainDocument);
   const documents = mergeDocuments(moves.flatMap((move) => move.documents));
   const old = main && cloneWithoutAliases(main.contents, main);
@@ -261,7 +261,7 @@ const hasOnlyComments = (text: string): boolean =>
   text.split('\n').every((line) => /^\s*(?:#.*|---.*|\.\.\.)?\s*$/.test(line));
 
 /** Rewrites the planned subsystems of a file in the new form. Everything else is preserved byte for byte. */
-export function rewriteToNewForm(original: string, plan: FilePlan): string {
+export function rewriteToNewForm(original: string, plan: FileConversionPlan): string {
   if (plan.moves.length === 0) return original;
   const hasReturns = original.includes('\r\n');
   const text = hasReturns ? original.replaceAll('\r\n', '\n') : original;

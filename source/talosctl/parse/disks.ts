@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { parseTimestamp } from '../../domain/age.ts';
 import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/disks.ts';
 import type { Mount } from '../../domain/file-systems.ts';
-import type { EphemeralRoom, OwnVolume, Room } from '../../domain/preflight/survey.ts';
+import type { DedicatedVolumeName, EphemeralSpace, FileSystemSpace } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
 import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
@@ -201,7 +201,7 @@ export function parseMountRow(row: TalosctlRow): Mount | null {
 }
 
 /** The mount points are from pkg/machinery/constants in Talos. */
-const volumesByMountPoint: Readonly<Record<string, OwnVolume>> = {
+const volumesByMountPoint: Readonly<Record<string, DedicatedVolumeName>> = {
   '/var/lib/etcd': 'ETCD',
   '/var/lib/containerd': 'CRI',
   '/var/lib/kubelet': 'KUBELET',
@@ -209,7 +209,7 @@ const volumesByMountPoint: Readonly<Record<string, OwnVolume>> = {
 };
 
 /** @throws Error if the mount's sizes are unknown */
-function getMountSpace({ place: mountPoint, totalBytes, availableBytes }: Mount): Room {
+function getMountSpace({ place: mountPoint, totalBytes, availableBytes }: Mount): FileSystemSpace {
   if (totalBytes === null || availableBytes === null) throw new Error(`the size of ${mountPoint}`);
   return { totalBytes, availableBytes };
 }
@@ -218,7 +218,7 @@ function getMountSpace({ place: mountPoint, totalBytes, availableBytes }: Mount)
  * Returns the space on EPHEMERAL (/var) and on separate volumes below it, or null if it is not mounted.
  * @throws Error if the sizes cannot be read
  */
-export function findEphemeralSpace(mounts: readonly Mount[]): EphemeralRoom | null {
+export function findEphemeralSpace(mounts: readonly Mount[]): EphemeralSpace | null {
   const mount = mounts.find(({ place: mountPoint }) => mountPoint === '/var');
   if (!mount) return null;
   const volumes = mounts.flatMap((one) => {

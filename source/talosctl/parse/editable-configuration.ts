@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
-import { isFields } from '../../domain/fields.ts';
-import { hiddenMark, withoutSecrets } from '../../domain/tabs/secrets.ts';
+import { isPlainObject } from '../../domain/fields.ts';
+import { hiddenSecretText, withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import {
   applyTextEdits,
@@ -24,7 +24,7 @@ const maxPathSegmentLength = 60;
 export const normalizeLineEndings = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 
 const getVisibleName = (value: unknown): string | null =>
-  isFields(value) && typeof value.name === 'string' && !value.name.includes(hiddenMark) ? value.name : null;
+  isPlainObject(value) && typeof value.name === 'string' && !value.name.includes(hiddenSecretText) ? value.name : null;
 
 /** A value may be shown if redaction left it unchanged and it does not look like a placeholder. */
 const isSafeToShow = (value: unknown, redacted: unknown): boolean =>
@@ -68,7 +68,7 @@ function createSecretCollector(text: string) {
     const source = text.slice(start, end);
     const rest = source.endsWith('\n') ? '\n' : '';
     // In NAME=value, the variable's name may be shown.
-    const name = typeof redacted === 'string' ? redacted.replace(hiddenMark, '') : '';
+    const name = typeof redacted === 'string' ? redacted.replace(hiddenSecretText, '') : '';
     if (/^\w+=$/.test(name) && typeof value === 'string' && value.startsWith(name)) {
       const hidden = { value: value.slice(name.length), source: null };
       replace(start, end, () => `${name}${placeholderFor([...path.slice(0, -1), name.slice(0, -1)], hidden)}${rest}`);
@@ -92,7 +92,7 @@ function hideDocumentSecrets(
 ): void {
   function walkField({ key, value }: YAML.Pair, counterpart: unknown, path: readonly string[]): void {
     const name = YAML.isScalar(key) ? String(key.value ?? '') : null;
-    const isKnown = name !== null && isFields(counterpart) && Object.hasOwn(counterpart, name);
+    const isKnown = name !== null && isPlainObject(counterpart) && Object.hasOwn(counterpart, name);
     if (isKnown && !isPlaceholderLike(name)) {
       walk(value, counterpart[name], [...path, name]);
       return;
@@ -129,7 +129,7 @@ export function toEditableConfiguration(whole: string): EditableConfiguration | 
   try {
     for (const document of YAML.parseAllDocuments(text, configYamlOptions)) {
       const redacted = withoutSecrets(document.toJS({ maxAliasCount: 100 }));
-      const kind = isFields(redacted) && typeof redacted.kind === 'string' ? redacted.kind : null;
+      const kind = isPlainObject(redacted) && typeof redacted.kind === 'string' ? redacted.kind : null;
       hideDocumentSecrets(
         document,
         redacted,

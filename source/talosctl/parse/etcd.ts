@@ -17,7 +17,7 @@ export function normalizeMemberId(id: string): string {
 /**
  * The ERRORS cell has alarms as `memberID:DECIMAL alarm:NAME`, and other errors as free text. A member also reports the
  * alarms of others, so each alarm names its member (status handler of etcd 3.5 and 3.6). The member ID 0 is omitted
- * from the text; see `isOfNoMember`.
+ * from the text; see `isClusterWideAlarm`.
  */
 export function parseErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'errors'> {
   const alarms = [...cell.matchAll(alarmPattern)].map((match) => ({

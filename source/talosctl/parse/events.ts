@@ -1,4 +1,4 @@
-import { type MachineEvent, withEvents } from '../../domain/tabs/events.ts';
+import { type MachineEvent, mergeEvents } from '../../domain/tabs/events.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { quoteOutput } from './not-understood.ts';
 import { getFirstCellLine } from './table.ts';
@@ -88,7 +88,7 @@ export function parseEventsChunk({ events, rest, notUnderstood }: EventsParserSt
     ({ id, kind, subject, message }): MachineEvent => ({ id, at: parseEventTime(id), kind, subject, message }),
   );
   const left = pending + partial;
-  const read = { events: withEvents(events, more), rest: left.length > maxPendingLength ? '' : left };
+  const read = { events: mergeEvents(events, more), rest: left.length > maxPendingLength ? '' : left };
   if (read.events.length > 0) return read;
   const unknown = lines.find(
     (line) => line.trim() !== '' && !headerPattern.test(line) && !eventFirstLinePattern.test(line),

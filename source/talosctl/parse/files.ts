@@ -1,4 +1,4 @@
-import type { FileEntry, FileKind, Folder, Usage } from '../../domain/tabs/files.ts';
+import type { DiskUsageTree, FileEntry, FileKind, FolderListing } from '../../domain/tabs/files.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { groupByNode, type OutputParser, type ParsedOutput } from '../parsers.ts';
 import { unescapeCell } from './table.ts';
@@ -122,7 +122,7 @@ function parseEntryRow(line: string, header: string, now: number): NodeRow<FileE
 }
 
 /** Parses `list -l PATH`. For a folder, the first row is the folder itself, named ".". */
-export const parseFolderListing: OutputParser<Folder> = (...args) => {
+export const parseFolderListing: OutputParser<FolderListing> = (...args) => {
   const [stdout, , , now] = args;
   const [header = '', ...lines] = findTableLines(stdout, /^NODE +MODE .*NAME$/) ?? [];
   const nodeRows = parseRows(
@@ -137,7 +137,7 @@ export const parseFolderListing: OutputParser<Folder> = (...args) => {
 };
 
 /** Parses `usage -d N PATH`, which lists subfolders by relative path, and the folder itself last as ".". */
-export const parseDiskUsage: OutputParser<Usage> = (...args) => {
+export const parseDiskUsage: OutputParser<DiskUsageTree> = (...args) => {
   const [header = '', ...lines] = findTableLines(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;
   const nodeRows = parseRows(

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { Card } from '../../domain/deploy/machine.ts';
-import type { Memory } from '../../domain/node.ts';
+import type { PciCard } from '../../domain/deploy/machine.ts';
+import type { MemoryUsage } from '../../domain/node.ts';
 import type {
   LoadAverage,
   MemoryModule,
@@ -106,7 +106,7 @@ const pciDeviceSchema = z.object({
   product: textOrEmptySchema,
 });
 
-export const readPciDevices: ResourceReader<readonly Card[]> = (resources) =>
+export const readPciDevices: ResourceReader<readonly PciCard[]> = (resources) =>
   resources.map((resource) => {
     const { class: kind, subclass, vendor, product } = pciDeviceSchema.parse(resource.spec);
     return { kind: kind || subclass, vendor, product };
@@ -133,7 +133,7 @@ export function parseTimeCheckRow(row: TalosctlRow): TimeCheck | null {
 const mebibyte = 1024 * 1024;
 
 /** `talosctl memory` prints MiB. Its "USED" includes the page cache, so used is total minus available here. */
-export function parseMemoryRow(row: TalosctlRow): Memory | null {
+export function parseMemoryRow(row: TalosctlRow): MemoryUsage | null {
   const total = Number(row.TOTAL);
   const available = Number(row.AVAILABLE);
   if (!Number.isFinite(total) || !Number.isFinite(available) || total <= 0) return null;

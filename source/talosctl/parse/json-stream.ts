@@ -1,4 +1,4 @@
-import type { FirstState } from '../../domain/node.ts';
+import type { InitialMachineStatus } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This is far more than any real talosctl response has. */
@@ -65,8 +65,8 @@ interface RawMachineStatus {
  * Parses `get machinestatus -o json` by address, for the first frame. It avoids zod, which resources.ts uses, because
  * zod is not loaded yet. Unexpected objects are skipped.
  */
-export function parseInitialNodeStates(stdout: string): ReadonlyMap<string, FirstState> {
-  const states = new Map<string, FirstState>();
+export function parseInitialNodeStates(stdout: string): ReadonlyMap<string, InitialMachineStatus> {
+  const states = new Map<string, InitialMachineStatus>();
   for (const object of parseJsonStream(stdout).objects) {
     const { node, spec } = object as RawMachineStatus;
     const { stage, status } = spec ?? {};

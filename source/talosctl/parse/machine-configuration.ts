@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import * as YAML from 'yaml';
 import * as z from 'zod';
-import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
-import { imageTagsIn } from '../../domain/upgrade-k8s/version-changes.ts';
+import type { MachineConfigSummary } from '../../domain/preflight/survey.ts';
+import { listImageTags } from '../../domain/upgrade-k8s/version-changes.ts';
 import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
 import { computeConfigDigest } from './configuration-digest.ts';
 import { unquoteConfigSpec } from './configuration-text.ts';
@@ -90,7 +90,7 @@ function listVirtualAddresses(main: z.infer<typeof v1alpha1Schema>, others: read
 function extractModulesAndServices(
   { machine, cluster }: z.infer<typeof v1alpha1Schema>,
   others: readonly z.infer<typeof documentSchema>[],
-): Pick<MachineConfiguration, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
+): Pick<MachineConfigSummary, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
   const { mode } = kubeProxySchema.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
   const filterByKind = (expectedKind: string) => others.filter(({ kind }) => kind === expectedKind);
   const modules = [...(machine?.kernel?.modules ?? []), ...filterByKind('KernelModuleConfig')];
@@ -113,7 +113,7 @@ const obsoleteContainerdPattern =
 function findObsoleteContainerd(
   { machine }: z.infer<typeof v1alpha1Schema>,
   documents: readonly unknown[],
-): Pick<MachineConfiguration, 'oldContainerd'> {
+): Pick<MachineConfigSummary, 'oldContainerd'> {
   const criFiles = (machine?.files ?? []).filter(({ path }) => path?.startsWith('/etc/cri/conf.d/'));
   const settings = [...criFiles, ...documents.map((one) => containerdSettingsSchema.parse(one))];
   const found = settings.flatMap(({ content }) =>
@@ -129,7 +129,7 @@ const toConfigDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =>
 
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
-function summarizeConfiguration(documents: readonly unknown[]): MachineConfiguration {
+function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSummary {
   // No machine runs without a configuration, and an empty one would wrongly suggest that nothing is set.
   if (documents.length === 0) throw new Error('no document');
   const others = documents.map((one) => documentSchema.parse(one));
@@ -154,7 +154,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigura
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),
-    ...(type ? { kubernetesImages: imageTagsIn(toConfigDocuments(others), role) } : {}),
+    ...(type ? { kubernetesImages: listImageTags(toConfigDocuments(others), role) } : {}),
     ...extractModulesAndServices(main, others),
     ...findObsoleteContainerd(
       main,
@@ -169,7 +169,7 @@ export interface PrintedConfiguration {
   /** This is true for the saved configuration that the next boot uses (Talos 1.10 and newer), not the active one. */
   readonly isOnDisk: boolean;
   /** This is null if parsing failed. No reason is given, because it would quote the configuration. */
-  readonly value: MachineConfiguration | null;
+  readonly value: MachineConfigSummary | null;
   /** This identifies the values and says when they were written. It is absent if parsing failed. */
   readonly revision?: { readonly digest: string; readonly updatedAt: number | null };
 }

@@ -1,14 +1,14 @@
 import * as z from 'zod';
 import type { LinkAddress } from '../../domain/address.ts';
-import type { Connection, Endpoint } from '../../domain/tabs/connections.ts';
+import type { Connection, SocketEndpoint } from '../../domain/tabs/connections.ts';
 import type {
   DeviceCounters,
-  Link,
-  Neighbor,
-  Resolvers,
-  Route,
+  DnsResolvers,
+  LldpNeighbor,
+  NetworkLink,
+  NetworkRoute,
   TimeServers,
-  Traffic,
+  TrafficCounters,
 } from '../../domain/tabs/network.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type ResourceReader, textSchema } from './resources.ts';
@@ -62,7 +62,7 @@ const neighborSchema = z.object({
 });
 
 /** Reads `get lldpneighborstatus` (Talos 1.15 and newer), which has one resource per link. */
-export const readNeighbors: ResourceReader<readonly Neighbor[]> = (resources) =>
+export const readNeighbors: ResourceReader<readonly LldpNeighbor[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) =>
     (neighborSchema.parse(spec).neighbors ?? []).map(({ chassisID, systemName, portID, vlans }) => ({
       link: sanitizeLine(String(metadata.id)),
@@ -95,7 +95,7 @@ const linkSchema = z.object({
   altNames: textListSchema,
 });
 
-export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
+export const readLinks: ResourceReader<readonly NetworkLink[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
     const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } =
       linkSchema.parse(spec);
@@ -131,7 +131,7 @@ const routeSchema = z.object({
   src: textOrNullSchema,
 });
 
-export const readRoutes: ResourceReader<readonly Route[]> = (resources) =>
+export const readRoutes: ResourceReader<readonly NetworkRoute[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
     const { dst, outLinkName, priority, src, ...rest } = routeSchema.parse(spec);
     return {
@@ -146,7 +146,7 @@ export const readRoutes: ResourceReader<readonly Route[]> = (resources) =>
 
 const resolverSchema = z.object({ dnsServers: textListSchema, searchDomains: textListSchema });
 
-export const readResolvers: ResourceReader<Resolvers> = (resources) => {
+export const readResolvers: ResourceReader<DnsResolvers> = (resources) => {
   const specs = resources.map(({ spec }) => resolverSchema.parse(spec));
   return {
     servers: specs.flatMap(({ dnsServers }) => dnsServers),
@@ -160,7 +160,7 @@ export const readTimeServers: ResourceReader<TimeServers> = (resources) =>
   resources.flatMap(({ spec }) => timeServerSchema.parse(spec).timeServers);
 
 /** Parses "192.168.1.101:2379", ":::50000" or "0.0.0.0:*". The port follows the last colon, and 0 means any. */
-function parseSocketAddress(cell: string): Endpoint | null {
+function parseSocketAddress(cell: string): SocketEndpoint | null {
   const [, address = '', port = ''] = /^(\S+):(\d{1,5}|\*)$/.exec(cell) ?? [];
   if (address === '') return null;
   const number = port === '*' ? 0 : Number(port);
@@ -198,7 +198,7 @@ export function parseNetstatRow(row: TalosctlRow): Connection | null {
 /** Each direction has bytes, packets, errors, drops and four more counters. */
 const countersPerDirection = 8;
 
-function toTraffic(numbers: readonly number[]): Traffic {
+function toTraffic(numbers: readonly number[]): TrafficCounters {
   const [bytes = 0, packets = 0, errors = 0, drops = 0] = numbers;
   return { bytes, packets, errors, drops };
 }

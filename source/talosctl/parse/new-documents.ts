@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
-import { type Content, type FieldPath, Moved } from '../../domain/convert/old-form.ts';
+import { type DocumentContent, type FieldPath, MovedValue } from '../../domain/convert/old-form.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
-import { isFields } from '../../domain/fields.ts';
+import { isPlainObject } from '../../domain/fields.ts';
 
 /** Every value is read as the string that was written, so that nothing is reformatted. */
 export const verbatimYamlOptions = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;
@@ -42,25 +42,25 @@ export function findYamlPair(root: unknown, path: FieldPath): YAML.Pair | undefi
 
 /** For a moved value, this also returns the comment that was above its old key. */
 function buildYamlNode(
-  content: Content,
+  content: DocumentContent,
   old: unknown,
 ): { readonly node: unknown; readonly above: string | null | undefined } {
-  if (content instanceof Moved) {
+  if (content instanceof MovedValue) {
     const pair = findYamlPair(old, content.path);
     const above = YAML.isScalar(pair?.key) ? pair.key.commentBefore : null;
     return { node: pair?.value, above };
   }
   if (Array.isArray(content)) {
     const list = new YAML.YAMLSeq();
-    list.items = content.map((one: Content) => buildYamlNode(one, old).node);
+    list.items = content.map((one: DocumentContent) => buildYamlNode(one, old).node);
     return { node: list, above: null };
   }
-  return isFields(content)
-    ? { node: buildYamlMap(content as Readonly<Record<string, Content | undefined>>, old), above: null }
+  return isPlainObject(content)
+    ? { node: buildYamlMap(content as Readonly<Record<string, DocumentContent | undefined>>, old), above: null }
     : { node: toYamlScalar(content as string | number | boolean), above: null };
 }
 
-function buildYamlMap(fields: Readonly<Record<string, Content | undefined>>, old: unknown): YAML.YAMLMap {
+function buildYamlMap(fields: Readonly<Record<string, DocumentContent | undefined>>, old: unknown): YAML.YAMLMap {
   const map = new YAML.YAMLMap();
   for (const [name, content] of Object.entries(fields)) {
     if (content === undefined) continue;

@@ -3,8 +3,8 @@ import { isIP } from 'node:net';
 import parse from 'semver/functions/parse.js';
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/age.ts';
-import type { Member } from '../../domain/kubernetes-nodes.ts';
-import type { CpuSample, Extensions, KubernetesNode, MachineStatus, Role } from '../../domain/node.ts';
+import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
+import type { CpuSample, KubernetesNode, MachineStatus, NodeExtensions, NodeRole } from '../../domain/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { normalizeMemberId } from './etcd.ts';
@@ -84,13 +84,13 @@ export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
 const machineTypeSchema = z.enum(['controlplane', 'worker', 'init', 'unknown']);
 
 /** Returns null for a machine in maintenance mode, which has no type yet. */
-export function parseMachineRole(type: string): Role | null {
+export function parseMachineRole(type: string): NodeRole | null {
   const parsed = machineTypeSchema.safeParse(type);
   if (!parsed.success || parsed.data === 'unknown') return null;
   return parsed.data === 'worker' ? 'worker' : 'controlplane';
 }
 
-export const readMachineType: ResourceReader<Role> = (resources) => {
+export const readMachineType: ResourceReader<NodeRole> = (resources) => {
   const role = parseMachineRole(z.string().parse(requireFirstResource(resources).spec));
   if (!role) throw new Error('the machine has no type yet');
   return role;
@@ -136,7 +136,7 @@ export const isMatchingSchematic = (id: string | null, contents: string): boolea
   createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
 
 /** An Image Factory adds a row with the schematic's ID, its own address and, since Talos 1.7, the text. */
-export const readExtensions: ResourceReader<Extensions> = (resources) => {
+export const readExtensions: ResourceReader<NodeExtensions> = (resources) => {
   const rows = resources.map((resource) => extensionSchema.parse(resource.spec).metadata);
   const { version: schematic = null, author, extraInfo } = rows.find((row) => row.name === 'schematic') ?? {};
   const factory = /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1];
@@ -185,7 +185,7 @@ const memberSchema = z.object({
   nodeId: textSchema,
 });
 
-export const readMembers: ResourceReader<readonly Member[]> = (resources) =>
+export const readMembers: ResourceReader<readonly DiscoveryMember[]> = (resources) =>
   resources.map((resource) => {
     const spec = memberSchema.parse(resource.spec);
     return {

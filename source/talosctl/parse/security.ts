@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import {
+  extractKernelProtection,
   type KernelProtection,
-  kernelProtection,
   type SecurityState,
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
@@ -48,10 +48,11 @@ export const readFullSecurityState: ResourceReader<SecurityState> = (resources) 
 
 /** Reads `get cmdline` (Talos 1.11 and newer). */
 export const readKernelProtection: ResourceReader<KernelProtection> = (resources) =>
-  kernelProtection(readKernelArguments(resources));
+  extractKernelProtection(readKernelArguments(resources));
 
 /** Parses the output of `read /proc/cmdline`. */
-export const parseKernelProtection = (line: string): KernelProtection => kernelProtection(splitKernelArguments(line));
+export const parseKernelProtection = (line: string): KernelProtection =>
+  extractKernelProtection(splitKernelArguments(line));
 
 const getResourceName = ({ metadata }: TalosResource): string => sanitizeLine(String(metadata.id));
 

@@ -1,4 +1,4 @@
-import type { Service } from '../../domain/node.ts';
+import type { TalosService } from '../../domain/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { getFirstCellLine, parseGoDuration, type TalosctlRow } from './table.ts';
 
@@ -8,7 +8,7 @@ import { getFirstCellLine, parseGoDuration, type TalosctlRow } from './table.ts'
  */
 const uncheckedServicePattern = /^(ext-|dashboard$)/;
 
-const healthValues: readonly Service['health'][] = ['OK', 'Fail', '?'];
+const healthValues: readonly TalosService['health'][] = ['OK', 'Fail', '?'];
 
 /** LAST CHANGE holds an age, such as "2m3s ago". */
 function parseLastChange(cell: string, now: number): number | null {
@@ -20,7 +20,7 @@ function parseLastChange(cell: string, now: number): number | null {
  * Parses a row of `talosctl service`, or returns null for an invalid row, such as part of a multi-line message. `now`
  * is the time of reading, in ms since the epoch.
  */
-export function parseServiceRow(row: TalosctlRow, now: number): Service | null {
+export function parseServiceRow(row: TalosctlRow, now: number): TalosService | null {
   const id = sanitizeLine(row.SERVICE ?? '');
   const state = sanitizeLine(row.STATE ?? '');
   const health = healthValues.find((one) => one === row.HEALTH);

@@ -1,4 +1,4 @@
-import type { StepName } from '../../domain/run/progress.ts';
+import type { ProgressStepName } from '../../domain/run/progress.ts';
 import { isInstallerFailure } from './upgrade-problems.ts';
 import {
   addUpgradeProblem,
@@ -91,7 +91,7 @@ type NodeLineKind =
   | 'post check';
 
 /** Other phases of a legacy upgrade count as stopping (from machined's "Upgrade" sequence and recordings). */
-const legacyStepsByPhase: Readonly<Record<string, StepName>> = {
+const legacyStepsByPhase: Readonly<Record<string, ProgressStepName>> = {
   drain: 'drain',
   upgrade: 'install',
   meta: 'reboot',
@@ -101,7 +101,7 @@ const legacyStepsByPhase: Readonly<Record<string, StepName>> = {
 };
 
 /** Pods are stopped before etcd is left (from machined's shutdown and reset sequences, and recordings). */
-const shutdownStepsByPhase: Readonly<Record<string, StepName>> = {
+const shutdownStepsByPhase: Readonly<Record<string, ProgressStepName>> = {
   storeShutdown: 'drain',
   drain: 'drain',
   cleanup: 'drain',
@@ -113,14 +113,14 @@ const shutdownStepsByPhase: Readonly<Record<string, StepName>> = {
 const isShutdownOrReset = ({ command }: UpgradeParserState): boolean =>
   command.action === 'shutdown' || command.action === 'reset';
 
-function getShutdownStep(state: UpgradeParserState, phase: string): StepName {
+function getShutdownStep(state: UpgradeParserState, phase: string): ProgressStepName {
   const step = Object.hasOwn(shutdownStepsByPhase, phase) ? (shutdownStepsByPhase[phase] ?? 'stop') : 'stop';
   if (phase === 'stopEverything' && state.command.action === 'reset') return 'wipe';
   return step === 'drain' && !state.command.isDrained ? 'stop' : step;
 }
 
 /** Returns the step that a phase belongs to, before the node has gone down. */
-function getStepForPhase(state: UpgradeParserState, phase: string): StepName {
+function getStepForPhase(state: UpgradeParserState, phase: string): ProgressStepName {
   const { command, generation } = state;
   if (isShutdownOrReset(state)) return getShutdownStep(state, phase);
   if (generation === 'client-driven' || command.action === 'reboot') return 'reboot';

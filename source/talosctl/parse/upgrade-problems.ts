@@ -1,5 +1,5 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import type { Eviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
+import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
 /** Further problems would say nothing new. */
@@ -151,7 +151,7 @@ export interface EvictionTracker {
   readError(text: string, at: number): void;
   /** Call this once the node is drained, because no pod blocks it any more. */
   clear(): void;
-  left(): readonly Eviction[];
+  left(): readonly PendingEviction[];
 }
 
 /**
@@ -164,7 +164,7 @@ const podErrorPattern =
 const getPodKey = (namespace: string, name: string) => `${namespace}/${name}`;
 
 export function createEvictionTracker(): EvictionTracker {
-  const pods = new Map<string, Eviction>();
+  const pods = new Map<string, PendingEviction>();
 
   function put(namespace: string, name: string, at: number, reason: string | null): void {
     const key = getPodKey(namespace, name);

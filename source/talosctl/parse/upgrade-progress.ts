@@ -1,4 +1,4 @@
-import type { FollowedCommand, ReportedProgress } from '../../domain/run/progress.ts';
+import type { CommandTraits, ReportedProgress } from '../../domain/run/progress.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { createClientLineHandlers, createNodeLineHandlers } from './upgrade-handlers.ts';
 import { parseInstallerLine, parseUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
@@ -55,7 +55,7 @@ function createGeneralLineHandlers(
   };
 }
 
-function createLineProcessor(command: FollowedCommand, startedAt: number): UpgradeLineProcessor {
+function createLineProcessor(command: CommandTraits, startedAt: number): UpgradeLineProcessor {
   const state: UpgradeParserState = {
     command,
     evictions: createEvictionTracker(),
@@ -118,7 +118,7 @@ interface UpgradeProgressParser {
 }
 
 /** `at` is the time at which talosctl was started, in ms. */
-export function createUpgradeProgressParser(command: FollowedCommand, at: number): UpgradeProgressParser {
+export function createUpgradeProgressParser(command: CommandTraits, at: number): UpgradeProgressParser {
   const partial = { stdout: '', stderr: '' };
   const processor = createLineProcessor(command, at);
 

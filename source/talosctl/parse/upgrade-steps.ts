@@ -1,10 +1,10 @@
 import {
-  type FollowedCommand,
-  type Generation,
+  type CommandTraits,
   getProgressStepNames,
   type ProgressState,
   type ProgressStep,
-  type StepName,
+  type ProgressStepName,
+  type UpgradeDriver,
 } from '../../domain/run/progress.ts';
 import type { UpgradeLine } from './upgrade-lines.ts';
 import { classifyUpgradeProblem, type EvictionTracker, type UpgradeProblemCollector } from './upgrade-problems.ts';
@@ -15,37 +15,37 @@ const maxStepTextLength = 300;
 /** Tracks the steps of one command. A step never goes back to an earlier state. */
 interface UpgradeStepTracker {
   /** Starts a step and ends those before it. Does nothing if the step has already started or does not exist. */
-  begin(name: StepName, at: number): void;
-  finish(name: StepName, at: number): void;
-  fail(name: StepName, at: number): void;
+  begin(name: ProgressStepName, at: number): void;
+  finish(name: ProgressStepName, at: number): void;
+  fail(name: ProgressStepName, at: number): void;
   /** Marks a step as failed even though it was reported as finished. */
-  refute(name: StepName, at: number): void;
-  say(name: StepName, words: string): void;
+  refute(name: ProgressStepName, at: number): void;
+  say(name: ProgressStepName, words: string): void;
   /** Returns the running step, or the last of them if there are several. */
-  running(): StepName | null;
-  hasBegun(name: StepName): boolean;
-  hasEnded(name: StepName): boolean;
-  wordsOf(name: StepName): string | null;
+  running(): ProgressStepName | null;
+  hasBegun(name: ProgressStepName): boolean;
+  hasEnded(name: ProgressStepName): boolean;
+  wordsOf(name: ProgressStepName): string | null;
   /** Call this when talosctl has exited, because no step is running any more. */
   close(at: number): void;
   all(): readonly ProgressStep[];
 }
 
 /** `at` is the time at which the command, and so its first step, was started. */
-export function createUpgradeStepTracker(command: FollowedCommand, at: number): UpgradeStepTracker {
+export function createUpgradeStepTracker(command: CommandTraits, at: number): UpgradeStepTracker {
   const order = getProgressStepNames(command);
-  const steps = new Map<StepName, ProgressStep>(
+  const steps = new Map<ProgressStepName, ProgressStep>(
     order.map((name) => [name, { name, state: 'waiting', words: null, startedAt: null, endedAt: null }]),
   );
-  const getState = (name: StepName): ProgressState | null => steps.get(name)?.state ?? null;
-  const isOpen = (name: StepName) => getState(name) === 'waiting' || getState(name) === 'running';
+  const getState = (name: ProgressStepName): ProgressState | null => steps.get(name)?.state ?? null;
+  const isOpen = (name: ProgressStepName) => getState(name) === 'waiting' || getState(name) === 'running';
 
-  function change(name: StepName, changed: Partial<ProgressStep>): void {
+  function change(name: ProgressStepName, changed: Partial<ProgressStep>): void {
     const step = steps.get(name);
     if (step) steps.set(name, { ...step, ...changed });
   }
 
-  function endEarlier(name: StepName, now: number): void {
+  function endEarlier(name: ProgressStepName, now: number): void {
     // The uncordon proves nothing, because talosctl also does it after a failed drain or a lost node.
     if (name === 'uncordon') return;
     for (const earlier of order.slice(0, Math.max(0, order.indexOf(name)))) {
@@ -54,13 +54,13 @@ export function createUpgradeStepTracker(command: FollowedCommand, at: number): 
     }
   }
 
-  function begin(name: StepName, now: number): void {
+  function begin(name: ProgressStepName, now: number): void {
     if (getState(name) !== 'waiting') return;
     endEarlier(name, now);
     change(name, { state: 'running', startedAt: now });
   }
 
-  function finish(name: StepName, now: number): void {
+  function finish(name: ProgressStepName, now: number): void {
     if (!isOpen(name)) return;
     endEarlier(name, now);
     change(name, { state: 'done', endedAt: now });
@@ -97,11 +97,11 @@ export type UpgradeLineHandlers<Kinds extends UpgradeLine['kind']> = {
 
 /** The line handlers accumulate their results in this mutable state. */
 export interface UpgradeParserState {
-  readonly command: FollowedCommand;
+  readonly command: CommandTraits;
   readonly evictions: EvictionTracker;
   readonly problems: UpgradeProblemCollector;
   steps: UpgradeStepTracker;
-  generation: Generation;
+  generation: UpgradeDriver;
   /** This is true once the node has accepted the request. */
   isAccepted: boolean;
   /** This is true once talosctl has lost the node as it went down. No event of a new boot comes before that. */
@@ -123,7 +123,7 @@ export function setRunningStepText(state: UpgradeParserState, words: string): vo
   if (running) state.steps.say(running, words);
 }
 
-export function startStepWithText(state: UpgradeParserState, name: StepName, words: string, at: number): void {
+export function startStepWithText(state: UpgradeParserState, name: ProgressStepName, words: string, at: number): void {
   state.steps.begin(name, at);
   if (!state.steps.hasEnded(name)) state.steps.say(name, words);
 }

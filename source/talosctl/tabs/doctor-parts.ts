@@ -2,11 +2,11 @@ import * as z from 'zod';
 import { parseTimestamp } from '../../domain/age.ts';
 import type {
   KubeSpanPeer,
-  MemoryAction,
+  LinkSpec,
   NameServer,
+  OomAction,
   ServiceHistory,
-  SharedAddress,
-  WantedLink,
+  VirtualIpSpec,
 } from '../../domain/doctor/patient.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { readBootedEntry } from '../parse/boot-entries.ts';
@@ -32,7 +32,7 @@ export const readKubeSpanPeers: ResourceReader<readonly KubeSpanPeer[]> = (resou
 
 const oomActionSchema = z.object({ processes: z.array(messageSchema).nullish() });
 
-export const readOomActions: ResourceReader<readonly MemoryAction[]> = (resources) =>
+export const readOomActions: ResourceReader<readonly OomAction[]> = (resources) =>
   resources.map(({ metadata, spec }) => ({
     at: parseTimestamp(metadata.created),
     processes: oomActionSchema.parse(spec).processes ?? [],
@@ -48,7 +48,7 @@ export const readNameServers: ResourceReader<readonly NameServer[]> = (resources
 
 const linkSpecSchema = z.object({ name: textSchema, logical: z.boolean().nullish(), layer: textSchema.nullish() });
 
-export const readDesiredLinks: ResourceReader<readonly WantedLink[]> = (resources) =>
+export const readDesiredLinks: ResourceReader<readonly LinkSpec[]> = (resources) =>
   resources.map(({ spec }) => {
     const { name, logical, layer } = linkSpecSchema.parse(spec);
     return { name, isPhysical: logical !== true, layer: layer ?? '' };
@@ -60,7 +60,7 @@ const operatorSpecSchema = z.object({
   vip: z.object({ ip: textSchema.nullish() }).nullish(),
 });
 
-export const readVirtualIps: ResourceReader<readonly SharedAddress[]> = (resources) =>
+export const readVirtualIps: ResourceReader<readonly VirtualIpSpec[]> = (resources) =>
   resources
     .map(({ spec }) => operatorSpecSchema.parse(spec))
     .flatMap(({ operator: kind, linkName, vip }) =>

@@ -1,5 +1,5 @@
-import { usageLevels } from '../../domain/tabs/files.ts';
-import type { Parents, Process } from '../../domain/tabs/processes.ts';
+import { diskUsageDepth } from '../../domain/tabs/files.ts';
+import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
 import { meterParts } from '../meters/meter-parts.ts';
 import {
   initialWatchParserState,
@@ -115,7 +115,7 @@ const maxUsageAgeMs = 60 * 60_000;
  * Talos measures depth by counting slashes, so the entries of `/` have the same depth as `/` itself (DiskUsage in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
-const getUsageDepth = (path: string): string => String(path === '/' ? usageLevels - 1 : usageLevels);
+const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageDepth - 1 : diskUsageDepth);
 
 const fileParts = {
   list: createPolledPart(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
@@ -188,7 +188,7 @@ export const overviewParts = {
 const maxParentLookups = 400;
 
 /** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
-const processParentsPart: PerItemPart<Parents> = {
+const processParentsPart: PerItemPart<ProcessParents> = {
   kind: 'each',
   of: 'processes',
   initial: { byPid: {}, all: 0 },

@@ -1,8 +1,8 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
-import { stepPurpose } from '../../domain/actions/purpose.ts';
+import { describeStepPurpose } from '../../domain/actions/purpose.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
-import { durationText } from '../../domain/duration.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
@@ -61,9 +61,9 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
   return [
     blank,
     toLine(' What you can do:', 'bold'),
-    ...keyLines(userKey('retry', 'r'), 'retry; checks and asks again', columns),
-    ...(skipStep.unavailable(screen) === null ? keyLines(userKey('skip', 's'), 'skip this one', columns) : []),
-    ...(logOfStep(screen) === null ? [] : keyLines(userKey('service-log', 'l'), 'open the log', columns)),
+    ...keyLines(actionKeyLabel('retry', 'r'), 'retry; checks and asks again', columns),
+    ...(skipStep.unavailable(screen) === null ? keyLines(actionKeyLabel('skip', 's'), 'skip this one', columns) : []),
+    ...(logOfStep(screen) === null ? [] : keyLines(actionKeyLabel('service-log', 'l'), 'open the log', columns)),
   ];
 }
 
@@ -132,7 +132,7 @@ const getDisplayTime = (screen: Screen): number => (isTicking(screen) ? screen.n
 
 function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: number): string {
   const end = endedAt ?? (state === 'working' || state === 'watching' ? now : null);
-  return startedAt === null || end === null ? '' : durationText(end - startedAt);
+  return startedAt === null || end === null ? '' : formatDuration(end - startedAt);
 }
 
 /** With several steps, each row also shows its last event. A single step's event is in the details below. */
@@ -157,7 +157,7 @@ function stepRows(steps: readonly StepAt[], now: number): readonly Line[] {
 
 function getStepQuestion(state: ActionState | null): ConfirmQuestion | null {
   const step = state && stepAtTurn(state)?.step;
-  return step ? { word: step.word, purpose: stepPurpose(state.plan, step) } : null;
+  return step ? { word: step.word, purpose: describeStepPurpose(state.plan, step) } : null;
 }
 
 /** These lines show the question or the available keys, and never scroll. */
@@ -169,7 +169,7 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
   const isOnly = state.plan.steps.length === 1;
   if (status === 'refused' || status === 'failed') {
     if (isOnly) return [toLine(' Esc goes back.', 'dim')];
-    const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Esc cancels the rest`;
+    const ways = `${actionKeyLabel('retry', 'r')} retries, ${actionKeyLabel('skip', 's')} skips, Esc cancels the rest`;
     return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
   if (status !== 'confirming') {
@@ -196,7 +196,7 @@ function content(screen: Screen, columns: number): PageContent {
       rows: [],
       keys: [],
       title: '',
-      details: [toLine(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`)],
+      details: [toLine(` No action is running. Press ${actionKeyLabel('actions', 'a')} on a node to see its actions.`)],
     };
   }
   const steps = listActionSteps(state);

@@ -1,5 +1,5 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
-import type { ActionProgress, ActionState, ActionStep } from '../../domain/actions/types.ts';
+import type { ActionState, ActionStep, ActionStepProgress } from '../../domain/actions/types.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { initialPageView, type PageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -10,7 +10,7 @@ import type { Tone } from '../text/lines.ts';
 
 export interface StepAt {
   readonly step: ActionStep;
-  readonly progress: ActionProgress;
+  readonly progress: ActionStepProgress;
   readonly index: number;
 }
 
@@ -58,7 +58,7 @@ export function logOfStep(screen: Screen): { readonly address: string; readonly 
 }
 
 /** The status shown to the user. A step that was not allowed counts as refused rather than failed. */
-export type ActionStepStatus = ActionProgress['state'] | 'refused';
+export type ActionStepStatus = ActionStepProgress['state'] | 'refused';
 
 export function getActionStepStatus({ step, progress }: StepAt): ActionStepStatus {
   const isRefused = progress.state === 'failed' && step.blocked.length > 0;

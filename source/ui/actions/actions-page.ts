@@ -1,5 +1,5 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import { keyLabel } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/own-keys.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
@@ -288,13 +288,13 @@ function actionRows(screen: Screen, actions: readonly Action[]): readonly Line[]
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const titles = actions.map(({ entry }) => entry.title(screen));
   const titleWidth = width(titles);
-  const keyWidth = width(actions.map(({ key }) => keyLabel(key ?? '')));
+  const keyWidth = width(actions.map(({ key }) => formatKey(key ?? '')));
   const groupWidth = width(actions.map(({ entry }) => entry.group));
   return actions.map(({ entry, key, blocker }, index) => {
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;
     return [
-      span(`${fitToWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
+      span(`${fitToWidth(formatKey(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
       span(`${fitToWidth(entry.group, groupWidth)}  `, 'dim'),
       span(`${fitToWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
       span(blocker === null ? command : `– ${blocker}`, 'dim'),

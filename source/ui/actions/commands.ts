@@ -1,8 +1,8 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { serviceLog } from '../../domain/logs/source.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { serviceLogSource } from '../../domain/logs/source.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/service-verbs.ts';
 import { planned, type Screen } from '../core/screen.ts';
@@ -16,7 +16,9 @@ import { serviceAtCursor, targetNodes } from './marks.ts';
 
 export function findRunningActionBlocker(screen: Screen): string | null {
   const state = openRequest(screen);
-  return state === null ? null : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
+  return state === null
+    ? null
+    : `${state.plan.title} is in progress; press ${actionKeyLabel('actions', 'a')} to see it`;
 }
 
 /** Starts a request and opens its page. Nothing runs until the user confirms it. */
@@ -108,7 +110,7 @@ export const showActionLog = planned((screen) => {
   return () => {
     // The page is removed directly, because closing it would discard a finished request.
     screen.view.setState(({ pages }) => ({ pages: pages.filter((name) => name !== 'action') }));
-    showTabLog(screen, serviceLog(log.address, log.service), 'action');
+    showTabLog(screen, serviceLogSource(log.address, log.service), 'action');
   };
 });
 
@@ -119,7 +121,7 @@ export function leaveAction(screen: Screen): void {
   if (!state) return;
   const turn = stepAtTurn(state);
   if (turn && isActionInProgress(state)) {
-    screen.showNote(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
+    screen.showNote(`${state.plan.title} continues; press ${actionKeyLabel('actions', 'a')} to see it`);
     return;
   }
   const left = turn ? listActionSteps(state).length - turn.index - Number(turn.progress.state === 'failed') : 0;
@@ -141,7 +143,7 @@ export function targetServices(screen: Screen): readonly string[] {
 /** Returns true if the node has the service or its services are still unknown. */
 function mayHave(screen: Screen, address: string, service: string): boolean {
   const node = screen.cluster().nodes.byId[address];
-  const services = node ? lastValue(node.facts.services) : null;
+  const services = node ? getLastValue(node.facts.services) : null;
   return services === null || services.some(({ id }) => id === service);
 }
 

@@ -1,7 +1,7 @@
-import { certificateText, validityText } from '../../domain/age.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/age.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { newFile } from '../../domain/talosconfig.ts';
+import { talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Binding, clusterTitle, nameOfCluster, type Screen } from '../core/screen.ts';
@@ -21,15 +21,15 @@ export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState
   if (trouble?.kind !== 'certificate-expired' || !hasKey(focus)) return state;
   return {
     ...state,
-    trouble: { ...trouble, hint: `press ${userKey('renew-certificate', 'N')} to create a new one` },
+    trouble: { ...trouble, hint: `press ${actionKeyLabel('renew-certificate', 'N')} to create a new one` },
   };
 }
 
 /** The warning starts 30 days before expiry. After expiry, the failing connections report the problem. */
 export function expiryNotice({ certificateNotAfter: notAfter, clock }: ClusterState, focus: Focus): string | null {
   if (!hasKey(focus) || notAfter === null || notAfter <= clock) return null;
-  const soon = certificateText(notAfter, clock);
-  return soon === null ? null : `the client ${soon} → press ${userKey('renew-certificate', 'N')} to renew it`;
+  const soon = describeCertificateExpiry(notAfter, clock);
+  return soon === null ? null : `the client ${soon} → press ${actionKeyLabel('renew-certificate', 'N')} to renew it`;
 }
 
 /** An expired certificate can no longer be used to renew itself. */
@@ -79,8 +79,8 @@ function validityLine(screen: Screen): Line {
   return isExpired(screen)
     ? toLine(` expired on ${day}: no node responds to it`, 'blocked')
     : toLine(
-        ` valid until ${day} (${validityText(notAfter, clock)})`,
-        certificateText(notAfter, clock) === null ? 'plain' : 'warning',
+        ` valid until ${day} (${formatRemainingValidity(notAfter, clock)})`,
+        describeCertificateExpiry(notAfter, clock) === null ? 'plain' : 'warning',
       );
 }
 
@@ -102,7 +102,7 @@ function questionLines(screen: Screen, columns: number): readonly Line[] {
     ...(commands.length === 0 ? [] : [toLine(' Will run:', 'dim'), ...commands, blank]),
     ...[
       'A control plane creates a certificate with the same roles, valid for a year.',
-      `${newFile} is a private temporary file.`,
+      `${talosconfigPlaceholder} is a private temporary file.`,
       `The certificate goes into ${sanitizeLine(certificate.file)}.`,
       'Its other contexts stay as they are, and a backup is kept next to it.',
     ].flatMap((text) => hanging(' • ', text, columns)),

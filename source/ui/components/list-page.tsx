@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { LayoutContent } from '../format/layout.ts';
 import { layoutListPage, windowAround } from '../format/layout.ts';
 import { blank, type Line } from '../text/lines.ts';
@@ -42,7 +42,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
   const rest = isText
     ? span(from, to, content.details.length)
     : to < content.details.length
-      ? `${userKey('details', 'd')}: the rest`
+      ? `${actionKeyLabel('details', 'd')}: the rest`
       : '';
   const gap = share.hasGaps ? [blank] : [];
   const head = content.head.slice(0, share.head);

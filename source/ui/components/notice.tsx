@@ -2,9 +2,9 @@ import { Text } from 'ink';
 import type { ReactElement } from 'react';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
-import { isOfTheView } from '../../domain/health.ts';
+import { isClientSideFailure } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
@@ -40,7 +40,7 @@ function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null 
   const unwell = selectNodes(nodes).filter((node) => selectVerdict(node).health === 'unhealthy');
   const [first, ...others] = unwell;
   if (!first) return null;
-  const remedy = hiddenBy === 'order' ? ` → press ${userKey('sort', 's')} to sort by health` : '';
+  const remedy = hiddenBy === 'order' ? ` → press ${actionKeyLabel('sort', 's')} to sort by health` : '';
   return `▲ ${nodeName(first)} is unhealthy${andMore(others.length, ', ')}${remedy}`;
 }
 
@@ -58,7 +58,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
   if (jump?.state.kind !== 'lost') return null;
   const { failure, retryInSeconds } = jump.state;
   const next =
-    retryInSeconds === null ? `press ${userKey('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
+    retryInSeconds === null ? `press ${actionKeyLabel('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
   return `${errorMark} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 
@@ -86,7 +86,7 @@ export function pickClusterNotice(
   const lost = jumpNotice(state);
   if (lost !== null) return lost;
   const { trouble } = state;
-  if (away !== null && (trouble === null || !isOfTheView(trouble))) return `▲ ${away}`;
+  if (away !== null && (trouble === null || !isClientSideFailure(trouble))) return `▲ ${away}`;
   const failure = trouble ?? state.reloadFailure;
   if (failure) return `${errorMark} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.

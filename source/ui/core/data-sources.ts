@@ -1,9 +1,9 @@
 import type { ActionPlan, ActionRequest, ActionState } from '../../domain/actions/types.ts';
-import type { Difference } from '../../domain/drift/difference.ts';
+import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import type { Proposal } from '../../domain/extensions/proposal.ts';
-import type { Wishes } from '../../domain/kubeconfig/types.ts';
-import type { WantedMeters } from '../../domain/meters/meters.ts';
+import type { SchematicProposal } from '../../domain/extensions/proposal.ts';
+import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
+import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
@@ -89,7 +89,7 @@ export interface FilesSource {
 }
 
 /** The user's settings for the kubeconfig, exactly as typed. */
-export interface KubeconfigWanted extends Wishes {
+export interface KubeconfigWanted extends KubeconfigWriteOptions {
   /** The path of the file. */
   readonly typed: string;
 }
@@ -155,7 +155,7 @@ export interface TabsSource extends DataSource<TabsState> {
 /** Supplies the `meters` of the cluster's state. */
 export interface MetersSource {
   /** Declares which meters are on the screen. No others are read. */
-  want(wanted: WantedMeters): void;
+  want(wanted: VisibleMeters): void;
   /** Signals user activity, after which the graphs are sampled every few seconds for a while. */
   wake(): void;
   /** The terminal has gained the focus, which counts as looking, or lost it. */
@@ -209,9 +209,9 @@ export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
   typed(edit: SchematicEdit): SchematicEdit | string;
   mark(edits: readonly SchematicEdit[]): void;
   /** Builds the new schematics for these nodes. Returns null if that fails or the page was closed. */
-  propose(nodes: readonly NodeRecord[]): Promise<Proposal | null>;
+  propose(nodes: readonly NodeRecord[]): Promise<SchematicProposal | null>;
   /** Registers the schematics at the factory. Returns null if that fails or the page was closed. */
-  send(proposal: Proposal): Promise<Proposal | null>;
+  send(proposal: SchematicProposal): Promise<SchematicProposal | null>;
   /** Discards the draft. */
   close(): void;
 }
@@ -265,11 +265,17 @@ export interface DriftSource extends DataSource<DriftState> {
   /** Reads the folder and the nodes now. */
   refresh(): void;
   /** Returns the YAML patch that makes a node match the folder, or the reason why there is none. */
-  patch(difference: Difference): { readonly text: string } | { readonly problem: string };
+  patch(difference: ConfigDifference): { readonly text: string } | { readonly problem: string };
   /** Returns the full path and the line (from 1) where the folder defines the value, or null if unknown. */
-  place(address: string, difference: Difference): Promise<{ readonly file: string; readonly line: number } | null>;
+  place(
+    address: string,
+    difference: ConfigDifference,
+  ): Promise<{ readonly file: string; readonly line: number } | null>;
   /** Returns a patch in the folder's own style that makes it match the nodes, or the reason why there is none. */
-  forFolder(addresses: readonly string[], difference: Difference): Promise<FolderPatch | { readonly problem: string }>;
+  forFolder(
+    addresses: readonly string[],
+    difference: ConfigDifference,
+  ): Promise<FolderPatch | { readonly problem: string }>;
   /**
    * Finds the folder's version lines that an upgrade has made outdated, and puts them into the state.
    * @returns the reason why there are none, or null

@@ -1,17 +1,17 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import { type Level, noLevel } from '../../domain/logs/level.ts';
-import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
+import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
+import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import type { TimeMode } from '../../domain/logs/times.ts';
+import type { LogTimeMode } from '../../domain/logs/times.ts';
 import { type TextFieldState, textField } from '../input/text-field.ts';
 import type { Field } from './page-states.ts';
 
 /** The position of a log that is not following. New lines do not move it. */
 export interface LogPause {
   /** The first visible line. */
-  readonly top: LinePlace;
+  readonly top: LogLinePosition;
   /** The line that keys act on. */
-  readonly cursor: LinePlace;
+  readonly cursor: LogLinePosition;
   readonly seen: LineCountsAtPause;
 }
 
@@ -41,7 +41,7 @@ export interface LogView {
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
   /** Lines below this level are hidden. */
-  readonly level: Level;
+  readonly level: LogLevel;
   /** The search text as typed (see domain/logs/filter.ts). */
   readonly search: string;
   /** The starting point of a search that is still scanning for its first match, or null if none is pending. */
@@ -50,12 +50,12 @@ export interface LogView {
   readonly wrap: boolean;
   /** The horizontal scroll position in columns. It is 0 if lines are wrapped. */
   readonly shift: number;
-  readonly times: TimeMode;
+  readonly times: LogTimeMode;
   /** Whether the original lines are shown instead of their parsed parts. */
   readonly raw: boolean;
-  readonly marks: readonly LinePlace[];
+  readonly marks: readonly LogLinePosition[];
   /** The selection extends from here to the cursor. */
-  readonly selectionStart: LinePlace | null;
+  readonly selectionStart: LogLinePosition | null;
   /** This increases as a search or filter makes progress, so that its results are drawn. */
   readonly scanRevision: number;
 }
@@ -84,7 +84,7 @@ export function atNewLogs(view: LogView): LogView {
   return { ...view, pause: null, seeking: null, marks: [], selectionStart: null, field };
 }
 
-export function samePlace(a: LinePlace | null, b: LinePlace | null): boolean {
+export function samePlace(a: LogLinePosition | null, b: LogLinePosition | null): boolean {
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
@@ -123,7 +123,7 @@ export interface LogChoice {
 }
 
 /** Returns the number of screen rows that a line takes, which is at least one. */
-export type LineHeightGetter = (place: LinePlace) => number;
+export type LineHeightGetter = (place: LogLinePosition) => number;
 
 export interface WindowSize {
   readonly rows: number;
@@ -146,9 +146,9 @@ export interface Range {
 }
 
 export interface LogPage {
-  readonly places: readonly LinePlace[];
+  readonly places: readonly LogLinePosition[];
   /** This is null while following. */
-  readonly cursor: LinePlace | null;
+  readonly cursor: LogLinePosition | null;
   /** The number of new lines that the user has not seen since pausing. */
   readonly unseen: number;
 }
@@ -157,22 +157,22 @@ export interface LogPage {
 export interface LogReader {
   readonly archive: LogArchive;
   /** All retained lines, unfiltered. */
-  readonly everything: LogOrder;
+  readonly everything: LogSequence;
   /** Returns the lines that pass the filter and level, as far as they have been scanned. */
-  lines(view: LogView): LogOrder;
+  lines(view: LogView): LogSequence;
   /** Like `lines`, but first finishes the scan, which may take a while. It is used for copying and saving. */
-  allLines(view: LogView): Promise<LogOrder>;
+  allLines(view: LogView): Promise<LogSequence>;
   page(view: LogView, size: WindowSize): LogPage;
   /** Returns the line that keys act on, or the nearest visible one if it is filtered out. Null means following. */
-  cursor(view: LogView): LinePlace | null;
+  cursor(view: LogView): LogLinePosition | null;
   /** Returns the position after moving this many lines down (or up), or null past the end, where following resumes. */
   moved(view: LogView, size: WindowSize, steps: number): LogPause | null;
   /** Returns the paused position with the cursor on the last line. */
   atEnd(view: LogView, size: WindowSize): LogPause | null;
   /** Returns the paused position with the cursor on this line, or on the nearest visible one. */
-  pausedAt(view: LogView, size: WindowSize, place: LinePlace): LogPause | null;
+  pausedAt(view: LogView, size: WindowSize, place: LogLinePosition): LogPause | null;
   /** Returns the next match. If `from` is null, the search begins at the start or the end. */
-  nextHit(view: LogView, from: LinePlace | null, direction: 1 | -1): LinePlace | null;
+  nextHit(view: LogView, from: LogLinePosition | null, direction: 1 | -1): LogLinePosition | null;
   /** Returns the search's progress, or null if there is no search. */
   hits(view: LogView): SearchHit | null;
   /** Returns the filter's progress, or null if there is no filter. */
@@ -182,7 +182,7 @@ export interface LogReader {
   /** Returns the positions of the search's matches in the text. */
   hitsIn(view: LogView, text: string): readonly Range[];
   /** Returns the first visible line written at or after this time (ms since the epoch), or null. */
-  lineAt(view: LogView, time: number): LinePlace | null;
+  lineAt(view: LogView, time: number): LogLinePosition | null;
   /** Stops scanning. */
   stop(): void;
 }

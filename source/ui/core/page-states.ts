@@ -1,7 +1,7 @@
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
-import type { Wishes } from '../../domain/kubeconfig/types.ts';
+import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { type Choices, noChoices } from '../../domain/preflight/plan.ts';
+import { defaultUpgradeChoices, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import type { TextFieldState } from '../input/text-field.ts';
@@ -82,8 +82,8 @@ export const initialDeploy: DeployView = { choices: null, asked: noPromptState }
 /** The settings for the kubeconfig while its page is open. */
 export interface KubeconfigView {
   /** The paths as typed. Merging and writing a separate file each have their own. */
-  readonly paths: Readonly<Record<Wishes['way'], string>>;
-  readonly wishes: Wishes;
+  readonly paths: Readonly<Record<KubeconfigWriteOptions['way'], string>>;
+  readonly wishes: KubeconfigWriteOptions;
   /** The sentences that describe the result. It is null until the file has been written. */
   readonly written: readonly string[] | null;
   /** The reason why writing failed, or null if it succeeded or was not tried. */
@@ -150,7 +150,7 @@ export interface UpgradeView {
   readonly page: WizardPage;
   /** The wizard returns to this planning page if there is no run to show on the run page. */
   readonly planPage: WizardPage;
-  readonly choices: Choices;
+  readonly choices: UpgradeChoices;
   /** This blocks a run while the nodes from the command line are being looked up, or if one does not exist. */
   readonly unknownNodes: { readonly verdict: 'reading' | 'blocked'; readonly reason: string } | null;
   readonly run: RunPageView;
@@ -159,7 +159,7 @@ export interface UpgradeView {
 export const initialUpgradeView: UpgradeView = {
   page: 'target',
   planPage: 'target',
-  choices: noChoices,
+  choices: defaultUpgradeChoices,
   unknownNodes: null,
   run: initialRunPage,
 };

@@ -1,11 +1,11 @@
-import type { JoinedCluster, PreparedMachine } from '../../domain/deploy/choices.ts';
-import type { NamedPatch } from '../../domain/deploy/machine.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import type { Service } from '../../domain/node.ts';
-import type { Choices, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
+import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { TalosService } from '../../domain/node.ts';
+import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import type { Choice as RunChoice } from '../../domain/run/types.ts';
+import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { Deployment } from '../../state/deploy/deployment.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
@@ -57,7 +57,7 @@ export type ReadContainers = (address: string) => Promise<readonly ContainerChoi
 
 /** Gives read-only access to the survey, which holds the data read for a plan. */
 export interface SurveySource {
-  getState(): Survey;
+  getState(): PlanSurvey;
   subscribe(listener: () => void): () => void;
 }
 
@@ -79,12 +79,12 @@ export interface UpgradeSource {
   /** This is null in the practice cluster. */
   readonly releaseList: ReleaseList | null;
   /** These choices come from the configuration or the command line. */
-  readonly defaults: Choices;
+  readonly defaults: UpgradeChoices;
   /**
    * Resolves to the command line's choices once the node names are known, and rejects if a node does not exist. If this
    * is set, the program opens the wizard. It is null if the program was not started for an upgrade.
    */
-  readonly commandLine: (() => Promise<Choices>) | null;
+  readonly commandLine: (() => Promise<UpgradeChoices>) | null;
   /** Starts reading the data for a plan, and continues until `stop` is called. */
   start(): void;
   stop(): void;
@@ -93,7 +93,7 @@ export interface UpgradeSource {
   /** Pulls the given images, which are keyed by node address. */
   pull(images: Readonly<Record<string, string>>): void;
   /** Builds the plan for these choices from all current data. */
-  plan(choices: Choices): Plan;
+  plan(choices: UpgradeChoices): UpgradePlan;
   /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
   readonly run: RunSource;
@@ -114,10 +114,10 @@ export interface RunSource {
    */
   open(): void;
   /** Starts a run with the plan for these choices. Returns the reason why it cannot start, or null if it started. */
-  begin(choices: Choices): string | null;
+  begin(choices: UpgradeChoices): string | null;
   /** Answers the prompt with this ticket, and returns true if the typed text confirms it. */
   confirm(ticket: number, typed: string): boolean;
-  choose(choice: RunChoice): void;
+  choose(choice: RunUserChoice): void;
   pause(): void;
   resume(): void;
   /** Collects a support bundle from the current node, and resolves to a sentence with its path or the error. */
@@ -136,9 +136,9 @@ export interface DeploySource extends Deployment {
   /** The host of the Image Factory, such as "factory.talos.dev". */
   readonly factory: string;
   /** A cluster that the machines can join. It is undefined while that is still being checked. */
-  readonly running: JoinedCluster | null | undefined;
+  readonly running: ClusterToJoin | null | undefined;
   /** The patches of the machines that an earlier deployment wrote into the folder. */
-  readonly patches: readonly NamedPatch[];
+  readonly patches: readonly MachinePatchFile[];
   /** The machines that the folder has configurations for. It is empty if this deployment writes the folder. */
   readonly prepared: readonly PreparedMachine[];
   readonly isPractice: boolean;
@@ -213,7 +213,7 @@ export interface Screen {
   /** Returns the address of the selected node, or null if the table is empty. */
   selectedId(): string | null;
   /** Returns the selected node's services, in the order of their pane. */
-  shownServices(): readonly Service[];
+  shownServices(): readonly TalosService[];
   log(): LogState;
   readonly reader: LogReader;
   logSize(): WindowSize;
@@ -242,7 +242,7 @@ export interface Screen {
   readonly upgrade: UpgradeSource;
   readonly sources: PageSources;
   /** Returns the plan for the current choices in the wizard. */
-  plan(): Plan;
+  plan(): UpgradePlan;
   layout(): MeasuredLayout;
   /** Returns how far the open dialog can scroll, in lines. */
   dialogOverflow(): number;
@@ -263,7 +263,7 @@ export const practiceMark = 'PRACTICE';
 /** Returns the name that users type to confirm an operation on the cluster. */
 export function nameOfCluster({ cluster }: Pick<Screen, 'cluster'>): string {
   const { clusterName, context } = cluster();
-  return lastValue(clusterName) ?? context;
+  return getLastValue(clusterName) ?? context;
 }
 
 /** Returns the name for page titles: "homelab", "PRACTICE homelab" or "PRODUCTION shop". */

@@ -1,6 +1,6 @@
 import { countServices, formatLastEvent, formatServiceState } from '../../domain/health.ts';
 import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
-import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
+import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { fitToWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
@@ -10,14 +10,14 @@ import type { Screen } from './screen.ts';
 /** `over` means that the service has finished or is not needed on this node. */
 type ServiceStatus = 'up' | 'down' | 'over';
 
-export function getServiceStatus(service: Service): ServiceStatus {
+export function getServiceStatus(service: TalosService): ServiceStatus {
   const { up, total } = countServices([service]);
   if (total === 0) return 'over';
   return up === 1 ? 'up' : 'down';
 }
 
 /** Puts the services that are down first, and keeps talosctl's order otherwise. */
-export const orderServices = memoize((services: readonly Service[]): readonly Service[] => [
+export const orderServices = memoize((services: readonly TalosService[]): readonly TalosService[] => [
   ...services.filter((service) => getServiceStatus(service) === 'down'),
   ...services.filter((service) => getServiceStatus(service) !== 'down'),
 ]);
@@ -26,7 +26,7 @@ export const orderServices = memoize((services: readonly Service[]): readonly Se
  * Prefers the chosen service, then the first that is down, then the kubelet, then the first. Returns -1 if there are no
  * services.
  */
-export function serviceIndex(ordered: readonly Service[], chosen: string | null): number {
+export function serviceIndex(ordered: readonly TalosService[], chosen: string | null): number {
   const [first] = ordered;
   if (!first) return -1;
   const at = ordered.findIndex(({ id }) => id === chosen);
@@ -46,7 +46,7 @@ const healthSuffixes = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as cons
 const roomForEvents = 44;
 
 /** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
-export function stateLine(service: Service, columns: number): Line {
+export function stateLine(service: TalosService, columns: number): Line {
   const status = getServiceStatus(service);
   const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
   const state = `${glyphs[status]} ${formatServiceState(service)}${health}`;
@@ -84,7 +84,7 @@ export function servicesNotice({ contact, facts }: NodeRecord): string | null {
 
 export function noServicesText(screen: Screen, address = screen.selectedId()): string {
   const node = screen.cluster().nodes.byId[address ?? ''];
-  return node && isSilent(node) ? `${nodeName(node)} is not responding` : 'no services found yet';
+  return node && isUnresponsive(node) ? `${nodeName(node)} is not responding` : 'no services found yet';
 }
 
 /** Returns the reason why the services pane is empty, or null if it has rows. */

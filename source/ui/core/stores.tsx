@@ -1,6 +1,6 @@
 import { createContext, type ReactElement, type ReactNode, useContext, useSyncExternalStore } from 'react';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
@@ -72,7 +72,7 @@ export function useSelectedNode(): NodeRecord | undefined {
 }
 
 /** Returns the data read for a plan, and re-renders the component when more arrives. */
-export function useSurvey({ upgrade }: Screen): Survey {
+export function useSurvey({ upgrade }: Screen): PlanSurvey {
   const { subscribe, getState } = upgrade.survey;
   return useSyncExternalStore(subscribe, getState);
 }

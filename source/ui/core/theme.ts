@@ -1,5 +1,5 @@
 import type { Health } from '../../domain/health.ts';
-import type { Level } from '../../domain/logs/level.ts';
+import type { LogLevel } from '../../domain/logs/level.ts';
 import type { Tone } from '../text/lines.ts';
 
 export const healthTones: Readonly<Record<Health, Tone>> = {
@@ -25,7 +25,7 @@ export const selectedProblems: Readonly<Partial<Record<Tone, string>>> = {
 export const selectedTint = 'magenta';
 
 /** A null colour means the terminal's default. */
-export const levelColours: Readonly<Record<Level, 'gray' | 'yellow' | 'red' | null>> = {
+export const levelColours: Readonly<Record<LogLevel, 'gray' | 'yellow' | 'red' | null>> = {
   0: null,
   1: 'gray',
   2: null,

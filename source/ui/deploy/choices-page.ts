@@ -1,15 +1,15 @@
-import { isOneAddress, typedHost, withLeadingV } from '../../domain/deploy/addresses.ts';
+import { isSingleIpAddress, parseEndpointHost, withLeadingV } from '../../domain/deploy/addresses.ts';
 import {
+  buildDefaultChoices,
   type ClusterChoices,
-  controlPlanes,
   type DeployChoices,
-  defaultChoices,
-  defaultKubernetes,
   describeFaultTolerance,
-  endpointUrl,
+  getChosenEndpointUrl,
+  getDefaultKubernetes,
+  listChosenControlPlanes,
 } from '../../domain/deploy/choices.ts';
 import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/problems.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
@@ -27,8 +27,9 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
   });
   const problem = (what: ChoiceProblem['what']): string | null =>
     problems.find((one) => one.about === null && one.what === what)?.text ?? null;
-  const isForeign = endpoint !== null && isOneAddress(endpoint) && !machines.some((one) => one.address === endpoint);
-  const planes = controlPlanes(choices).length;
+  const isForeign =
+    endpoint !== null && isSingleIpAddress(endpoint) && !machines.some((one) => one.address === endpoint);
+  const planes = listChosenControlPlanes(choices).length;
   return [
     {
       key: 'name',
@@ -43,8 +44,8 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       label: 'endpoint',
       value:
         endpoint === null
-          ? `${endpointUrl(choices)} (the ${planes > 1 ? 'first ' : ''}control plane)`
-          : endpointUrl(choices),
+          ? `${getChosenEndpointUrl(choices)} (the ${planes > 1 ? 'first ' : ''}control plane)`
+          : getChosenEndpointUrl(choices),
       help: `kubectl and all nodes find the Kubernetes API there, for the whole life of the cluster. ${
         planes > 1
           ? 'If the first control plane fails, so does this address: type a free address of the same network, which the control planes then share (virtual IP), or a DNS name for all of them.'
@@ -54,8 +55,8 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       typed: {
         text: endpoint ?? '',
         take(text) {
-          const host = typedHost(text);
-          const isShared = isOneAddress(host) && !machines.some((one) => one.address === host);
+          const host = parseEndpointHost(text);
+          const isShared = isSingleIpAddress(host) && !machines.some((one) => one.address === host);
           return change({ endpoint: host === '' ? null : host, isVirtual: isShared });
         },
       },
@@ -66,7 +67,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
             key: 'virtual',
             label: 'virtual IP',
             value: isVirtual ? 'yes, the control planes share this address' : 'no, a load balancer has this address',
-            help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${userKey('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
+            help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${actionKeyLabel('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
             problem: null,
             next: () => change({ isVirtual: !isVirtual }),
           },
@@ -85,7 +86,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
           return change({
             talos: version,
             contract: version,
-            kubernetes: defaultKubernetes(version, releases) || kubernetes,
+            kubernetes: getDefaultKubernetes(version, releases) || kubernetes,
           });
         },
       },
@@ -124,7 +125,7 @@ function joinRows({ choices, machines, releases, running, patches, problems }: C
         ? `The folder has the secrets of ${name}. To make a new cluster, choose another one with --folder DIR.`
         : `The machines can join ${name}, or become a cluster of their own.`,
       problem: joins ? (problems.find(({ about }) => about === null)?.text ?? null) : null,
-      ...(isInFolder ? {} : { next: () => defaultChoices(chosen, releases, joins ? null : running, patches) }),
+      ...(isInFolder ? {} : { next: () => buildDefaultChoices(chosen, releases, joins ? null : running, patches) }),
     },
   ];
 }
@@ -189,11 +190,15 @@ export function chooseForDeployment(screen: Screen, choices: DeployChoices): voi
 
 function headLines({ choices, problems, skipped }: ChoicesInput, columns: number): readonly Line[] {
   const { joins, isPrepared } = choices.cluster;
-  const tolerance = joins || isPrepared ? '' : ` ${describeFaultTolerance(controlPlanes(choices).length)}.`;
+  const tolerance = joins || isPrepared ? '' : ` ${describeFaultTolerance(listChosenControlPlanes(choices).length)}.`;
   const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
   return [
     ...(problems.length === 0
-      ? hanging(' ', `No changes are needed: press ${userKey('continue', 'c')} to continue.${tolerance}`, columns)
+      ? hanging(
+          ' ',
+          `No changes are needed: press ${actionKeyLabel('continue', 'c')} to continue.${tolerance}`,
+          columns,
+        )
       : hanging(' ✖ ', `${count} a change`, columns, 'blocked')),
     ...(skipped.length === 0
       ? []

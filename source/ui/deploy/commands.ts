@@ -1,9 +1,9 @@
-import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
-import { type DeployChoices, defaultChoices, preparedChoices } from '../../domain/deploy/choices.ts';
+import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
+import { buildDefaultChoices, buildPreparedChoices, type DeployChoices } from '../../domain/deploy/choices.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployedMachine } from '../../domain/deploy/next-step.ts';
-import { isChanged } from '../../domain/deploy/patches.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { isChangedDeployFile } from '../../domain/deploy/patches.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -36,7 +36,7 @@ export const isDeploymentWhole = (screen: Screen): boolean => {
 export function findDeployKeyBlocker(screen: Screen): string | null {
   const { busy } = getDeployState(screen);
   if (busy !== null) return `${busy} …`;
-  return isDeploymentWhole(screen) ? `press ${userKey('details', 'd')} first to go back to the list` : null;
+  return isDeploymentWhole(screen) ? `press ${actionKeyLabel('details', 'd')} first to go back to the list` : null;
 }
 
 export function addressAt(screen: Screen): string | undefined {
@@ -46,7 +46,7 @@ export function addressAt(screen: Screen): string | undefined {
 }
 
 export function submitAddresses(screen: Screen, field: PageField): void {
-  const read = readTypedAddresses(field.state.text.trim());
+  const read = parseTypedAddresses(field.state.text.trim());
   if ('problem' in read) {
     keepField(screen, 'deploy-machines', field, read.problem);
     return;
@@ -89,8 +89,8 @@ export function toChoices(screen: Screen): void {
     machines.every(({ address }) => before.machines.some((one) => one.address === address));
   const proposed = (): DeployChoices =>
     prepared.length === 0
-      ? defaultChoices(machines, releases, running, patches)
-      : preparedChoices(machines, prepared, running !== null);
+      ? buildDefaultChoices(machines, releases, running, patches)
+      : buildPreparedChoices(machines, prepared, running !== null);
   const choices = isSame ? before : proposed();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
   openPage(screen, 'deploy-choices');
@@ -135,7 +135,7 @@ export function writeDeployFiles(screen: Screen): void {
 
 /** Asks for confirmation only if files of the user would be replaced. */
 export function writeDeployment(screen: Screen): void {
-  if (getDeployState(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
+  if (getDeployState(screen).files?.some(isChangedDeployFile)) openPageField(screen, 'deploy-files', 'replace');
   else writeDeployFiles(screen);
 }
 
@@ -231,5 +231,5 @@ export function quit(screen: Screen): void {
 export function findDeployBackBlocker(screen: Screen): string | null {
   return isDeploymentWhole(screen) || screen.view.getState().pages.length > 1
     ? null
-    : `this is the first page; press ${userKey('quit', 'q')} to quit`;
+    : `this is the first page; press ${actionKeyLabel('quit', 'q')} to quit`;
 }

@@ -1,6 +1,6 @@
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
-import { type DeployFile, isChanged, isNew } from '../../domain/deploy/patches.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../domain/deploy/patches.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import type { DeploySource, Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
@@ -17,7 +17,7 @@ const fileLines = (line: string, columns: number): readonly Line[] =>
 /** Shows the file. If it replaces an existing one, the removed and added lines are marked. */
 function filePreviewLines(file: DeployFile, columns: number): readonly Line[] {
   const { text, before } = file;
-  if (!isChanged(file)) {
+  if (!isChangedDeployFile(file)) {
     return text
       .trimEnd()
       .split('\n')
@@ -32,8 +32,8 @@ function filePreviewLines(file: DeployFile, columns: number): readonly Line[] {
 }
 
 const describeFileStatus = (file: DeployFile): readonly [string, Tone] => {
-  if (isNew(file)) return ['new', 'passed'];
-  return isChanged(file) ? ['replaces your file', 'warning'] : ['unchanged', 'dim'];
+  if (isNewDeployFile(file)) return ['new', 'passed'];
+  return isChangedDeployFile(file) ? ['replaces your file', 'warning'] : ['unchanged', 'dim'];
 };
 
 /** Describes what happens in addition to writing the files. */
@@ -49,7 +49,7 @@ function content(screen: Screen, columns: number): PageContent {
   const { choices } = screen.view.getState().deploy;
   const head = newsLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
+    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${actionKeyLabel('write', 'w')} to continue.`;
     return { head, rows: [], keys: [], title: 'files', details: hanging(' ', message, columns) };
   }
   const files = source.store.getState().files ?? [];
@@ -61,7 +61,11 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [
       ...head,
-      ...hanging(' ', `Press ${userKey('write', 'w')} to write these files${secrets} to ${source.folder}.`, columns),
+      ...hanging(
+        ' ',
+        `Press ${actionKeyLabel('write', 'w')} to write these files${secrets} to ${source.folder}.`,
+        columns,
+      ),
       ...hanging(' ', describeSideEffects(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {

@@ -1,21 +1,21 @@
 import {
-  controlPlanes,
+  type ClusterToJoin,
   type DeployChoices,
   describeFaultTolerance,
-  type JoinedCluster,
+  listChosenControlPlanes,
   type MachineChoices,
   type PreparedMachine,
   withOtherRole,
 } from '../../domain/deploy/choices.ts';
-import { canExtend, otherParts, proposeExtensions } from '../../domain/deploy/extensions.ts';
+import { canAddExtensions, listOtherCustomizations, proposeExtensions } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
-  dataOn,
-  diskText,
+  describeDiskContents,
+  findContactAddress,
   findReadFailureText,
-  installDisks,
-  type NamedPatch,
-  ownAddress,
+  formatDiskSummary,
+  listInstallDisks,
+  type MachinePatchFile,
 } from '../../domain/deploy/machine.ts';
 import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -33,9 +33,9 @@ export interface ChoicesInput {
   readonly releases: ReleaseTable;
   readonly problems: readonly ChoiceProblem[];
   /** An existing cluster that the machines can join. */
-  readonly running: JoinedCluster | null;
+  readonly running: ClusterToJoin | null;
   /** The patches of the machines that are already in the folder. */
-  readonly patches: readonly NamedPatch[];
+  readonly patches: readonly MachinePatchFile[];
   /** The machines that the folder has configurations for. */
   readonly prepared: readonly PreparedMachine[];
 }
@@ -47,14 +47,14 @@ const whatIsLost = (data: string | null): string =>
   data === null ? 'The disk is empty.' : `Everything on this disk is erased: ${data}.`;
 
 function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): RowParts {
-  const disks = installDisks(machine);
+  const disks = listInstallDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
-  const data = disk ? dataOn(disk) : null;
+  const data = disk ? describeDiskContents(disk) : null;
   const unread = findReadFailureText(machine, 'disks');
   const ids = disks.map(({ id }) => id);
   return {
     label: 'disk for Talos',
-    value: disk ? diskText(disk, data) : unread ? 'unknown' : 'none',
+    value: disk ? formatDiskSummary(disk, data) : unread ? 'unknown' : 'none',
     isRisky: data !== null,
     help: disk ? whatIsLost(data) : unread ? 'Its disks are unknown.' : 'Add a disk to the machine, then restart it.',
     ...(ids.length > 1 ? { next: () => change({ disk: after(ids, choice.disk ?? '') }) } : {}),
@@ -76,15 +76,15 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   const proposed = proposeExtensions(machine);
   const lacking = proposed.filter(({ extension }) => !extensions.includes(extension));
   const reasons = proposed.map(({ extension, reason }) => `${shortName(extension)} (${reason})`);
-  const others = otherParts(image.contents ?? '');
+  const others = listOtherCustomizations(image.contents ?? '');
   const needs = reasons.length === 0 ? 'Its hardware needs none.' : `For its hardware: ${reasons.join(', ')}.`;
-  if (!canExtend(image) && isSame) {
+  if (!canAddExtensions(image) && isSame) {
     return {
       help: `${needs} Its image stays as it is, because its other contents are unknown. To add extensions, boot the machine from an image that has them.`,
       risk: lacking.length === 0 ? null : `lacks ${lacking.map(({ extension }) => shortName(extension)).join(', ')}`,
     };
   }
-  if (!canExtend(image) || (image.schematic === null && image.extensions.length > 0)) {
+  if (!canAddExtensions(image) || (image.schematic === null && image.extensions.length > 0)) {
     return {
       help: `${needs} Only these extensions will be in its image. Anything else in the image that it was booted from is lost, e.g. an overlay or kernel arguments.`,
       risk: 'the rest of its image is lost',
@@ -153,13 +153,13 @@ export function machineRows(choice: MachineChoices, input: ChoicesInput): readon
     row('role', {
       label: 'role',
       value: role === 'controlplane' ? 'control plane' : 'worker',
-      help: `Control planes run etcd and the Kubernetes API. You have ${describeFaultTolerance(others + controlPlanes(choices).length)}.`,
+      help: `Control planes run etcd and the Kubernetes API. You have ${describeFaultTolerance(others + listChosenControlPlanes(choices).length)}.`,
       next: () => withOtherRole(choices, choice, { nodes: (cluster.joins && running?.nodes) || [], patches }),
     }),
     row('disk', diskRow(choice, machine, change)),
     row('network', {
       label: 'network',
-      value: network === 'dhcp' ? 'DHCP' : `${ownAddress(machine)?.address ?? address}, fixed`,
+      value: network === 'dhcp' ? 'DHCP' : `${findContactAddress(machine)?.address ?? address}, fixed`,
       help: 'With DHCP, have your router give this machine the same address each time. Control planes need a fixed address.',
       next: () => change({ network: network === 'dhcp' ? 'static' : 'dhcp' }),
     }),

@@ -1,18 +1,18 @@
-import { otherParts } from '../../domain/deploy/extensions.ts';
+import { listOtherCustomizations } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
-  dataOn,
-  diskText,
+  describeDiskContents,
+  describeReadFailure,
+  findContactAddress,
   findInstallDiskBlocker,
-  hasTalos,
-  installDisks,
-  ownAddress,
-  unreadText,
+  formatDiskSummary,
+  hasTalosPartitions,
+  listInstallDisks,
 } from '../../domain/deploy/machine.ts';
 import { deployStateTexts } from '../../domain/deploy/next-step.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -36,12 +36,12 @@ function describeMakeAndModel({ system }: BareMachine): string {
 /** E.g. "4 cores, 16 GiB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
 function machineText(machine: BareMachine): string {
   const cores = machine.processors.reduce((sum, one) => sum + (one.cores ?? 0), 0);
-  return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), describeMakeAndModel(machine));
+  return joined(cores > 0 && pluralize(cores, 'core'), memoryText(machine), describeMakeAndModel(machine));
 }
 
 function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
   const { talos, architecture, processors, disks, links, cards, image, system } = machine;
-  const own = ownAddress(machine);
+  const own = findContactAddress(machine);
   const line = (label: string, text: string): readonly Line[] => (text === '' ? [] : labelled(label, text, columns));
   return [
     ...(fingerprint === null ? [] : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
@@ -52,19 +52,22 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
         architecture,
         image.isSigned && 'Secure Boot',
         ...image.extensions,
-        ...otherParts(image.contents ?? ''),
+        ...listOtherCustomizations(image.contents ?? ''),
       ),
     ),
     ...line('machine', joined(describeMakeAndModel(machine), system?.serial && `serial ${system.serial}`)),
     ...processors.flatMap(({ product, cores, threads }) =>
       line(
         'processor',
-        joined(product, cores !== null && counted(cores, 'core'), threads !== null && counted(threads, 'thread')),
+        joined(product, cores !== null && pluralize(cores, 'core'), threads !== null && pluralize(threads, 'thread')),
       ),
     ),
     ...line('memory', memoryText(machine)),
     ...disks.flatMap((disk) =>
-      line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', findInstallDiskBlocker(disk))),
+      line(
+        'disk',
+        joined(formatDiskSummary(disk), describeDiskContents(disk) ?? 'empty', findInstallDiskBlocker(disk)),
+      ),
     ),
     ...links
       .filter((link) => !isVirtualLink(link))
@@ -94,19 +97,19 @@ const noDiskText =
 
 /** Machines booted from Talos 1.9 or older do not report their version. */
 const describeUnknownVersion = (): string =>
-  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${userKey('exclude', 'x')}) and add it again.`;
+  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${actionKeyLabel('exclude', 'x')}) and add it again.`;
 
 /** Only the first problem is quoted, because a machine that stops responding fails every read the same way. */
 function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string {
   const others = rest.length === 0 ? '' : ` Also unknown: ${rest.map(({ part }) => part).join(', ')}.`;
-  return `talos-tui ${first && unreadText(first)}.${others} To read it again, remove it (${userKey('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
+  return `talos-tui ${first && describeReadFailure(first)}.${others} To read it again, remove it (${actionKeyLabel('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
 
 /** This is shown until the first address has been added. */
 const introduction = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
-  `Then press ${userKey('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
+  `Then press ${actionKeyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
 ];
 
 /** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */
@@ -117,8 +120,8 @@ function getMachineStatus(state: DeployState, address: string): readonly [string
   if (situation !== 'waiting') return [deployStateTexts[situation].short, 'warning', null];
   if (machine?.unread.length) return ['cannot be read completely', 'warning', describeFailedReads(machine)];
   if (machine?.talos === null) return ['Talos version unknown', 'warning', describeUnknownVersion()];
-  if (machine && installDisks(machine).length === 0) return ['no disk for Talos', 'warning', noDiskText];
-  return machine?.disks.some(hasTalos)
+  if (machine && listInstallDisks(machine).length === 0) return ['no disk for Talos', 'warning', noDiskText];
+  return machine?.disks.some(hasTalosPartitions)
     ? ['has Talos on its disk', 'warning', alreadyInstalledText]
     : [deployStateTexts.waiting.short, 'passed', null];
 }

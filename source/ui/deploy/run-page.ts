@@ -1,5 +1,5 @@
 import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
-import { deployPhases } from '../../domain/deploy/phases.ts';
+import { listDeployPhases } from '../../domain/deploy/phases.ts';
 import { type DeployState, deployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -79,7 +79,7 @@ const phaseNames = {
 const getDeployPhases = (screen: Screen) => {
   const { source } = getDeploySession(screen);
   const state = source.store.getState();
-  return deployPhases(deployedMachines(state), source.step(), state.record?.isAddition === true);
+  return listDeployPhases(deployedMachines(state), source.step(), state.record?.isAddition === true);
 };
 
 /** These lines hold the steps, the phases, a blank line and the title of the details. */

@@ -1,6 +1,6 @@
-import { hasDisk, hasTalos } from '../../domain/deploy/machine.ts';
+import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step.ts';
-import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
@@ -47,7 +47,7 @@ function waitLines(
 ): readonly Line[] {
   const held = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     if (isLeftOut) return [];
-    if (seen[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalos))
+    if (seen[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
       return `${hostname}: ${alreadyInstalledText}`;
     const waitsFor = seen[address]?.member?.waitsFor;
     return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedies[waitsFor.name] ?? ''}` : [];
@@ -83,7 +83,7 @@ function stuckLines(
   const isBack = situation === 'returned';
   const machine = machines[address];
   const next = isBack
-    ? `Then select ${hostname} and press ${userKey('add', 'a')} to send the configuration again.`
+    ? `Then select ${hostname} and press ${actionKeyLabel('add', 'a')} to send the configuration again.`
     : `This continues as soon as ${hostname} responds.`;
   const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
   return [
@@ -93,7 +93,9 @@ function stuckLines(
       ? hanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
       : []),
     blank,
-    ...text(canExclude ? `${next} To continue without it, select it and press ${userKey('exclude', 'x')}.` : next),
+    ...text(
+      canExclude ? `${next} To continue without it, select it and press ${actionKeyLabel('exclude', 'x')}.` : next,
+    ),
   ];
 }
 
@@ -110,7 +112,9 @@ function configureLines(
   return [
     ...text(`${hostname} gets its configuration, installs Talos and restarts.`),
     ...hanging(' ▲ ', `Everything on this disk is erased: ${disk}`, columns, 'warning'),
-    ...(machines[address]?.disks.some(hasTalos) ? hanging(' ▲ ', alreadyInstalledText, columns, 'warning') : []),
+    ...(machines[address]?.disks.some(hasTalosPartitions)
+      ? hanging(' ▲ ', alreadyInstalledText, columns, 'warning')
+      : []),
     ...(fingerprint
       ? [
           blank,
@@ -133,7 +137,7 @@ function bootstrapLines(
   columns: number,
 ): readonly Line[] {
   const splitClusterWarning = (name: string): string =>
-    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${userKey('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
+    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${actionKeyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   return [
     ...hanging(
@@ -151,14 +155,14 @@ function bootstrapLines(
 function finishedLines({ record }: DeployState, columns: number): readonly Line[] {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
-  const then = isAddition ? '' : `; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig`;
+  const then = isAddition ? '' : `; there, ${actionKeyLabel('kubeconfig', 'K')} writes your kubeconfig`;
   const facts = record
     ? ([
         ['files', record.folder],
         ['talosconfig', `${record.talosconfig}, context ${record.name}`],
       ] as const)
     : [];
-  const next = [{ key: keyLabel('enter'), does: `open the live view${then}` }];
+  const next = [{ key: formatKey('enter'), does: `open the live view${then}` }];
   const keep = 'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
   return [
     ...resultLines({ isComplete: true, headline, left: [], facts, next }, columns),
@@ -171,7 +175,7 @@ export function deployStepLines(state: DeployState, step: DeployStep, columns: n
   if (step.kind === 'wait') return waitLines(state, step, columns);
   if (step.kind === 'finished') return finishedLines(state, columns);
   if (step.kind === 'empty') {
-    const message = `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`;
+    const message = `No control plane is left for this cluster. Select a machine and press ${actionKeyLabel('add', 'a')} to include it again.`;
     return hanging(' ', message, columns);
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);

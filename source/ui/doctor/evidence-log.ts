@@ -1,9 +1,9 @@
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
-import { cleanLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/witness-line.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/witness-line.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
-import { clockText } from '../../domain/logs/times.ts';
+import { formatLogTime } from '../../domain/logs/times.ts';
 import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { truncate } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
@@ -30,7 +30,7 @@ function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNo
   return [...named, ...opened].flatMap(({ kind, name }) => {
     const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
     const read = exam(kind === 'service' ? 'serviceLog' : 'containerLog', name);
-    const lines = lastValue(read) ?? (own && lastValue(exam(own)));
+    const lines = getLastValue(read) ?? (own && getLastValue(exam(own)));
     return lines?.length ? [{ name, lines }] : [];
   });
 }
@@ -41,7 +41,7 @@ const cleanLines = new WeakMap<readonly string[], readonly string[]>();
 /** The index of the last line that the finding quotes; -1 if it quotes none. */
 function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
   const first = lines.length - maxSearchedLines;
-  const texts = cleanLines.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLine(line)));
+  const texts = cleanLines.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLogLine(line)));
   cleanLines.set(lines, texts);
   return texts.findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
 }
@@ -74,7 +74,7 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
     ...lines.slice(start, end).map((text, at) => {
       const line = parseEvidenceLine(text, clock);
       const isQuoted = start + at === quoted;
-      const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
+      const head = ` ${isQuoted ? '→' : ' '} ${formatLogTime(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
       const body = truncate(`${levelLetters[line.level]} ${formatLogQuote(line)}`, columns - head.length - 1);
       return [span(head, isQuoted ? 'bold' : 'dim'), span(body, tone)];

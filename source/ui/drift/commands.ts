@@ -1,8 +1,8 @@
-import type { Difference } from '../../domain/drift/difference.ts';
+import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { planned, type Screen } from '../core/screen.ts';
@@ -35,14 +35,14 @@ const patchBlockerByPendingState = {
   staged: 'a configuration is staged: a patch would drop it',
 } as const;
 
-function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Difference): string | null {
+function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: ConfigDifference): string | null {
   if (comparison?.kind !== 'compared') return null;
   const { drift, missing, oldForm } = comparison;
   if (drift.pending !== null) return patchBlockerByPendingState[drift.pending];
   if (missing) return 'only part of the folder was read';
   // Talos refuses both forms of one setting together.
   return oldForm?.includes(kind)
-    ? `the node has ${kind} in the old form: apply the folder (${userKey('apply', 'A')})`
+    ? `the node has ${kind} in the old form: apply the folder (${actionKeyLabel('apply', 'A')})`
     : null;
 }
 
@@ -80,7 +80,7 @@ export const copyPatch = planned((screen) => {
   };
 });
 
-async function copyFolderPatch(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
+async function copyFolderPatch(screen: Screen, addresses: readonly string[], one: ConfigDifference): Promise<void> {
   const patch = await screen.sources.drift.forFolder(addresses, one);
   if ('problem' in patch) {
     screen.showNote(patch.problem);
@@ -88,7 +88,7 @@ async function copyFolderPatch(screen: Screen, addresses: readonly string[], one
   }
   const place = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);
   const copied = await screen.exporter.copy(`# ${place}\n${patch.text}`);
-  const others = patch.others === 0 ? '' : `, and the same for ${counted(patch.others, 'more node')}`;
+  const others = patch.others === 0 ? '' : `, and the same for ${pluralize(patch.others, 'more node')}`;
   screen.showNote(`${copied}; it belongs in ${place}${others}`);
 }
 

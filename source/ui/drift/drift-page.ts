@@ -1,10 +1,10 @@
-import { isOfUpgrade } from '../../domain/apply/differences.ts';
-import { assignmentLines, howToReassign } from '../../domain/drift/assignment.ts';
+import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
+import { assignmentLines, reassignHint } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { firstLabel } from '../../domain/drift/match-nodes.ts';
-import { findOlderSide, isOtherSchematic, leftBehind } from '../../domain/drift/meaning.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
+import { getShortHostname } from '../../domain/drift/match-nodes.ts';
+import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
@@ -67,7 +67,7 @@ const patchesField: FieldDefinition = {
     }
     const names = Object.keys(drift.getState().nodes).map((address) => {
       const name = screen.nodeName(address);
-      return name === address ? address : firstLabel(name);
+      return name === address ? address : getShortHostname(name);
     });
     const problem = drift.patches.change(field.state.text, names);
     if (problem === null) openPageField(screen, 'drift', 'patches', '', scrolls);
@@ -90,7 +90,7 @@ export function openPatchesField(screen: Screen): void {
 const patchDetails = ({ proposal }: DriftState): readonly Detail[] =>
   [
     'Which nodes get which patch? They are applied in this order. The answer is saved in config.json.',
-    `To change a line, type ${howToReassign}.`,
+    `To change a line, type ${reassignHint}.`,
     '',
     ...assignmentLines(proposal?.patches ?? []),
   ].map((text) => ({ label: null, text: sanitizeLine(text), tone: 'plain' }));
@@ -110,7 +110,7 @@ export async function openConversionPage(screen: Screen): Promise<void> {
 
 const isBehind = memoize(({ nodes }: DriftState): boolean =>
   Object.values(nodes).some(
-    (one) => one.kind === 'compared' && one.drift.differences.some((difference) => leftBehind(difference)),
+    (one) => one.kind === 'compared' && one.drift.differences.some((difference) => getFolderVersionUpdate(difference)),
   ),
 );
 
@@ -157,14 +157,14 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
 }
 
 function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
-  const apply = userKey('apply', 'A');
+  const apply = actionKeyLabel('apply', 'A');
   if (findOlderSide(difference) === 'folder')
-    return `press ${userKey('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
-  if (isOtherSchematic(difference))
-    return `press ${userKey('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${userKey('upgrade', 'u')}, to install that of the folder`;
-  if (isOfUpgrade(difference))
-    return `press ${apply}, then ${userKey('upgrade', 'u')}, to upgrade to the image that the folder names`;
-  if (difference.folder === undefined && changesKubernetes(difference))
+    return `press ${actionKeyLabel('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
+  if (isSchematicDifference(difference))
+    return `press ${actionKeyLabel('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${actionKeyLabel('upgrade', 'u')}, to install that of the folder`;
+  if (isTalosUpgradeDifference(difference))
+    return `press ${apply}, then ${actionKeyLabel('upgrade', 'u')}, to upgrade to the image that the folder names`;
+  if (difference.folder === undefined && canChangeKubernetesVersion(difference))
     return `add the image to the folder; applying never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
     ? `applying keeps what only the node has; \`talos-tui apply --remove\` removes it`
@@ -182,7 +182,7 @@ function outlook(screen: Screen, columns: number): readonly Line[] {
     ...correct,
     ...labelled(
       'or',
-      `press ${userKey('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
+      `press ${actionKeyLabel('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
       columns,
     ),
     ...exactCommandLines(patch.command, columns),

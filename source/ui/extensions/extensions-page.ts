@@ -1,11 +1,11 @@
 import {
-  changedSchematics,
-  choicesFor,
-  type Proposal,
+  listChangedSchematics,
   proposalLines,
-  sendingNotice,
-  versionLines,
-  withoutFactoryNotice,
+  type SchematicProposal,
+  toUpgradeChoices,
+  upgradeNoticeLines,
+  uploadFailedMessage,
+  uploadNoticeText,
 } from '../../domain/extensions/proposal.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { type ExtensionRow, extensionKey, nodesInView } from '../../views/extensions.ts';
@@ -79,17 +79,17 @@ const argumentField: FieldDefinition = {
   confirms: () => false,
 };
 
-function openWizardFor(screen: Screen, proposal: Proposal): void {
+function openWizardFor(screen: Screen, proposal: SchematicProposal): void {
   const { nodes, cluster } = getViewInput(screen, page);
   const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
-  const choices = choicesFor(proposal, { ...screen.upgrade.defaults, leftOut }, null);
+  const choices = toUpgradeChoices(proposal, { ...screen.upgrade.defaults, leftOut }, null);
   // Otherwise the report of an earlier run would open instead of the plan.
   screen.upgrade.run.dismiss();
   changeUpgrade(screen, { choices, page: 'nodes', planPage: 'nodes', unknownNodes: null });
   openAnew(screen);
 }
 
-async function send(screen: Screen, proposal: Proposal): Promise<void> {
+async function send(screen: Screen, proposal: SchematicProposal): Promise<void> {
   const sent = await screen.sources.extensions.send(proposal);
   if (sent) openWizardFor(screen, sent);
   else if (getDraft(screen).problem !== null) openPageField(screen, page, 'offline', '', scrolls);
@@ -112,7 +112,7 @@ const questionField = confirmField(page, {
 async function review(screen: Screen): Promise<void> {
   const proposal = await screen.sources.extensions.propose(getVisibleNodes(screen));
   if (proposal === null) return;
-  if (changedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
+  if (listChangedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
   else screen.showNote(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
 }
 
@@ -120,7 +120,8 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
   const kind = pageView(screen, page).field?.kind;
   const { proposal } = getDraft(screen);
   if (proposal === null || (kind !== 'send' && kind !== 'offline')) return null;
-  const notices = kind === 'send' ? [sendingNotice(proposal), ...versionLines(proposal)] : [withoutFactoryNotice];
+  const notices =
+    kind === 'send' ? [uploadNoticeText(proposal), ...upgradeNoticeLines(proposal)] : [uploadFailedMessage];
   return [
     ...notices.map((text): Detail => ({ label: null, text, tone: 'warning' })),
     ...['', ...proposalLines(proposal, kind === 'offline')].map((text) => ({ label: null, text })),

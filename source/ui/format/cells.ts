@@ -1,20 +1,20 @@
-import { bootTime, timeSince, uptime } from '../../domain/age.ts';
-import { comparisonText, type DriftState, type NodeComparison } from '../../domain/drift/drift-state.ts';
+import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
+import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/etcd.ts';
 import { countServices, type Health } from '../../domain/health.ts';
-import { isNotAllowed, type Loaded, lastValue } from '../../domain/loaded.ts';
+import { getLastValue, isNotAllowed, type Loaded } from '../../domain/loaded.ts';
 import {
-  type Extensions,
+  failureThreshold,
   getBootMarker,
   getCachedNodeInfo,
   getHostname,
+  getNodeRole,
+  type NodeExtensions,
   type NodeRecord,
-  type Role,
-  roleOfNode,
-  triesUntilUnhealthy,
+  type NodeRole,
 } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { memoryPercent } from '../../domain/steady.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { getMemoryPercent } from '../../domain/steady.ts';
 import { memoize, selectVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 
@@ -38,7 +38,7 @@ function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;
   const phrases = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
-  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${userKey('compare', 'c')} lists them`;
+  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${actionKeyLabel('compare', 'c')} lists them`;
 }
 
 /** This happens if, say, the role may not read configurations. The page then reports it once, not in each row. */
@@ -56,8 +56,10 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
   const compared = all.filter(({ kind }) => kind === 'compared');
   if (folder.kind !== 'read' || isNothingRead(all)) return null;
   if (compared.length > 0 && compared.every(isOther)) return null;
-  const texts = Object.entries(nodes).map(([address, one]) => [address, comparisonText(one)]);
-  const asks = folder.asks ? `the configurations are compared in part: ${userKey('compare', 'c')} shows why` : null;
+  const texts = Object.entries(nodes).map(([address, one]) => [address, formatComparison(one)]);
+  const asks = folder.asks
+    ? `the configurations are compared in part: ${actionKeyLabel('compare', 'c')} shows why`
+    : null;
   return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? asks };
 });
 
@@ -71,7 +73,7 @@ export const glyphs: Readonly<Record<Health, string>> = {
   unknown: '○',
 };
 
-export function roleText(role: Role | null): string {
+export function roleText(role: NodeRole | null): string {
   if (role === null) return unknownCell;
   return role === 'controlplane' ? 'control plane' : 'worker';
 }
@@ -87,7 +89,7 @@ function silenceText({ contact }: NodeRecord): string {
 /** Returns the health state, or the most severe reason if there is a problem. */
 export function healthText(node: NodeRecord): string {
   const { health, reasons } = selectVerdict(node);
-  if (node.contact.failures >= triesUntilUnhealthy) return silenceText(node);
+  if (node.contact.failures >= failureThreshold) return silenceText(node);
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && reasons.length === 0) return 'retrying';
   return shortReason(reasons) ?? health;
@@ -103,8 +105,8 @@ function shortReason([reason]: readonly string[]): string | undefined {
 }
 
 function loadedText<T>(loaded: Loaded<T>, show: (value: T) => string): string {
-  if (isNotAllowed(loaded) && lastValue(loaded) === null) return 'not allowed';
-  const value = lastValue(loaded);
+  if (isNotAllowed(loaded) && getLastValue(loaded) === null) return 'not allowed';
+  const value = getLastValue(loaded);
   return value === null ? unknownCell : show(value);
 }
 
@@ -154,7 +156,7 @@ export function percent(value: number | null): string {
 }
 
 /** Returns the start of the schematic ID, or the number of extensions if the factory did not build the image. */
-function imageText({ schematic, list }: Extensions): string {
+function imageText({ schematic, list }: NodeExtensions): string {
   if (schematic) return schematic.slice(0, 8);
   return list.length > 0 ? `${list.length} ext` : 'stock';
 }
@@ -168,11 +170,11 @@ interface Own {
 /** These cells depend only on the node, so they are rebuilt only when the node changes. */
 const getNodeOnlyCells = memoize((node: NodeRecord): Own => {
   const { facts, shown } = node;
-  const isUp = node.contact.failures < triesUntilUnhealthy;
+  const isUp = node.contact.failures < failureThreshold;
   const cells = {
     name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
-    role: roleText(roleOfNode(node) ?? getCachedNodeInfo(node)?.role ?? null),
+    role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
     health: `${glyphs[selectVerdict(node).health]} ${healthText(node)}`,
     stage: loadedText(facts.machineStatus, (status) => status.stage),
     talos: loadedText(facts.version, (version) => version.talosVersion),
@@ -183,10 +185,10 @@ const getNodeOnlyCells = memoize((node: NodeRecord): Own => {
     }),
     kubernetes: kubernetesText(node),
     cpu: percent(shown.cpuPercent),
-    memory: loadedText(facts.memory, (memory) => percent(memoryPercent(shown.memory ?? memory))),
+    memory: loadedText(facts.memory, (memory) => percent(getMemoryPercent(shown.memory ?? memory))),
     image: loadedText(facts.extensions, imageText),
   };
-  return { cells, bootedAt: isUp ? bootTime(getBootMarker(node)) : null };
+  return { cells, bootedAt: isUp ? parseBootTime(getBootMarker(node)) : null };
 });
 
 export interface Surroundings {
@@ -207,9 +209,9 @@ const lastCells = new WeakMap<NodeRecord, NodeCells>();
 export function nodeCells(node: NodeRecord, { etcd: summary, members, clock, late, configs }: Surroundings): NodeCells {
   const { cells, bootedAt } = getNodeOnlyCells(node);
   const etcd = etcdText(node, summary, members);
-  const up = uptime(bootedAt, clock) ?? unknownCell;
+  const up = formatUptime(bootedAt, clock) ?? unknownCell;
   const remembered = getCachedNodeInfo(node);
-  const age = late[node.address] ?? (remembered === null ? '' : timeSince(remembered.at, clock));
+  const age = late[node.address] ?? (remembered === null ? '' : formatTimeSince(remembered.at, clock));
   const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCell);
   const last = lastCells.get(node);
   const isSame = last?.etcd === etcd && last.uptime === up && last.age === age && last.config === config;

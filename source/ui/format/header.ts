@@ -1,9 +1,9 @@
-import { expiryText } from '../../domain/age.ts';
-import { type EtcdSummary, tooFewRead } from '../../domain/etcd.ts';
+import { describeExpiry } from '../../domain/age.ts';
+import { describeTooFewRead, type EtcdSummary } from '../../domain/etcd.ts';
 import type { Health } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isDue, type ReleaseNotice, releaseMarks } from '../../domain/releases/notices.ts';
-import { counted } from '../../domain/words.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { type ReleaseNotice, releaseBadgeVariants, shouldShowNotice } from '../../domain/releases/notices.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { ClusterState, Jump } from '../../state/cluster.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -101,7 +101,7 @@ function versionPart(
   const [oldest, ...others] = versions;
   const newest = others.at(-1);
   if (oldest === undefined) return [];
-  const due = notices.find((one) => one.product === name && isDue(one));
+  const due = notices.find((one) => one.product === name && shouldShowNotice(one));
   if (newest !== undefined) {
     return [
       {
@@ -113,7 +113,7 @@ function versionPart(
       },
     ];
   }
-  return [{ kind, side: 'left', text: `${name} ${oldest}`, ...(due && { marks: releaseMarks(due) }) }];
+  return [{ kind, side: 'left', text: `${name} ${oldest}`, ...(due && { marks: releaseBadgeVariants(due) }) }];
 }
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
@@ -124,9 +124,9 @@ function etcdPart(etcd: EtcdSummary): HeaderPart[] {
   // Without the member list, the counts are a guess.
   if (!etcd.quorum.held && etcd.list !== 'read') return part('etcd', 'right', 'etcd: no quorum');
   const voters = etcd.members.filter((member) => !member.learner).length;
-  const learners = etcd.learners ? ` + ${counted(etcd.learners, 'learner')}` : '';
+  const learners = etcd.learners ? ` + ${pluralize(etcd.learners, 'learner')}` : '';
   const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
-  const held = tooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
+  const held = describeTooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
   const quorum = etcd.quorum.held ? held : 'no quorum';
   const short = `etcd ${etcd.healthyVoters}/${voters}${etcd.quorum.held ? '' : ', no quorum'}`;
   return part('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
@@ -164,9 +164,9 @@ function roleText(roles: readonly string[] | null): string | null {
 
 function buildHeaderParts(state: ClusterState, isAsking: boolean, health: Health): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
-  const name = lastValue(state.clusterName) ?? state.context;
+  const name = getLastValue(state.clusterName) ?? state.context;
   const late = selectLateness(state);
-  const expiry = expiryText(state.certificateNotAfter, state.clock);
+  const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtual(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
   const notices = selectReleaseNotices(state);

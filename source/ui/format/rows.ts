@@ -1,10 +1,10 @@
-import { bootTime } from '../../domain/age.ts';
+import { parseBootTime } from '../../domain/age.ts';
 import { getHealthSeverity } from '../../domain/health.ts';
-import type { Nodes } from '../../domain/inventory.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { getBootMarker, getHostname, type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import { compareNames, ordered } from '../../domain/order.ts';
-import { memoryPercent } from '../../domain/steady.ts';
+import type { NodeInventory } from '../../domain/inventory.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { compareNames, sortByKey } from '../../domain/order.ts';
+import { getMemoryPercent } from '../../domain/steady.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { memoize, selectNodes, selectVerdict } from '../../state/selectors.ts';
 import { healthText, roleText } from './cells.ts';
@@ -37,14 +37,14 @@ function rule<K>(
   return {
     words,
     largestFirst: first === 'largest',
-    order: (nodes, descending) => ordered(nodes, keyOf, compare, descending),
+    order: (nodes, descending) => sortByKey(nodes, keyOf, compare, descending),
   };
 }
 
 const byNumber = (a: number, b: number): number => a - b;
 
 function sinceBoot(node: NodeRecord): number | null {
-  const booted = bootTime(getBootMarker(node));
+  const booted = parseBootTime(getBootMarker(node));
   return booted === null ? null : -booted;
 }
 
@@ -60,14 +60,14 @@ const rules: Readonly<Record<SortColumn, Rule>> = {
   talos: rule(
     'by Talos version',
     'smallest',
-    (node) => lastValue(node.facts.version)?.talosVersion ?? null,
+    (node) => getLastValue(node.facts.version)?.talosVersion ?? null,
     compareVersions,
   ),
   cpu: rule('by CPU', 'largest', (node) => node.shown.cpuPercent, byNumber),
   memory: rule(
     'by memory',
     'largest',
-    ({ shown }) => (shown.memory === null ? null : memoryPercent(shown.memory)),
+    ({ shown }) => (shown.memory === null ? null : getMemoryPercent(shown.memory)),
     byNumber,
   ),
   // Recently booted nodes come first, because users look for those.
@@ -114,7 +114,7 @@ export interface RowChoice {
 const searchText = memoize((node: NodeRecord): string => {
   const { health, reasons } = selectVerdict(node);
   const name = getHostname(node) ?? '';
-  const words = [name, node.address, roleText(roleOfNode(node)), health, healthText(node), ...reasons];
+  const words = [name, node.address, roleText(getNodeRole(node)), health, healthText(node), ...reasons];
   return words.join(' ').toLowerCase();
 });
 
@@ -128,10 +128,10 @@ function filtered(nodes: readonly NodeRecord[], filter: string): readonly NodeRe
 }
 
 /** The last result is cached because every key press reads it again, usually unchanged. */
-const lastShown = new WeakMap<Nodes, RowChoice & { readonly shown: readonly NodeRecord[] }>();
+const lastShown = new WeakMap<NodeInventory, RowChoice & { readonly shown: readonly NodeRecord[] }>();
 
 /** Returns the table's nodes in order. A node's text must contain every word of the filter. */
-export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly NodeRecord[] {
+export function shownNodes(nodes: NodeInventory, { filter, sort }: RowChoice): readonly NodeRecord[] {
   const last = lastShown.get(nodes);
   if (last?.filter === filter && last.sort === sort) return last.shown;
   const shown = sortNodes(filtered(selectNodes(nodes), filter), sort);
@@ -143,7 +143,7 @@ export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly 
 const rowStep = 5;
 
 /** While the user types a filter, the table keeps space for all nodes. */
-export function wantedRows(nodes: Nodes, choice: RowChoice, isTyping: boolean): number {
+export function wantedRows(nodes: NodeInventory, choice: RowChoice, isTyping: boolean): number {
   if (choice.filter === '' || isTyping) return nodes.ids.length;
   const steps = Math.max(1, Math.ceil(shownNodes(nodes, choice).length / rowStep));
   return Math.min(nodes.ids.length, steps * rowStep);

@@ -1,5 +1,5 @@
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
@@ -87,7 +87,7 @@ export function tableContent(state: ClusterState, choice: RowChoice, columns: nu
   const { sort } = choice;
   const shown = shownNodes(state.nodes, choice);
   const etcd = selectEtcd(state);
-  const members = lastValue(state.etcdMembers);
+  const members = getLastValue(state.etcdMembers);
   const late = selectLate(state);
   const { clock } = state;
   const configs = configTexts(drift);

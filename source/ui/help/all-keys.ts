@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/own-keys.ts';
 import { fitToWidth, splitGraphemes, wrapWords } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, getFocus } from '../core/view-state.ts';
@@ -10,7 +10,7 @@ const keysWidth = 16;
 
 /** Shows one binding, with the reason if it is unavailable now. */
 function bindingLines(binding: Binding, screen: Screen, columns: number): readonly Line[] {
-  const keys = binding.keys.map(keyLabel).join(', ');
+  const keys = binding.keys.map(formatKey).join(', ');
   const reason = binding.unavailable?.(screen) ?? null;
   const text = `${binding.description}${reason ? ` (not now: ${reason})` : ''}`;
   return wrapWords(text, columns - keysWidth - 5).map((line, index) => [
@@ -43,7 +43,7 @@ function groupsInOrder(
 
 /** The binding must contain all the search words. A single character is matched against its keys. */
 function isSearchMatch(binding: Binding, group: KeyGroup, search: string): boolean {
-  const keys = binding.keys.map(keyLabel);
+  const keys = binding.keys.map(formatKey);
   if (splitGraphemes(search).length === 1) return keys.includes(search);
   const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
   return search

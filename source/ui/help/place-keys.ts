@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, getFocus } from '../core/view-state.ts';
@@ -59,7 +59,7 @@ function fitted(keys: readonly Binding[], place: Focus, count: 1 | 2, rows: numb
   return [keys.slice(0, 1)];
 }
 
-const getFirstKeyLabel = ({ keys }: Binding): string => keyLabel(keys[0] ?? '');
+const getFirstKeyLabel = ({ keys }: Binding): string => formatKey(keys[0] ?? '');
 
 function columnLines(screen: Screen, cells: readonly Cell[], columns: number): readonly Line[] {
   const labels = cells.map((cell) => (cell && typeof cell !== 'string' ? displayWidth(getFirstKeyLabel(cell)) : 0));

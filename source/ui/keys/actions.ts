@@ -1,5 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
@@ -27,7 +27,7 @@ import type { Key } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
 
 const isCordoned = (node: NodeRecord | undefined): boolean =>
-  node !== undefined && lastValue(node.facts.kubernetes)?.cordoned === true;
+  node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
 
 /** Builds the key behaviour of an action that applies to only one node at a time. */
 const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
@@ -54,7 +54,7 @@ const deleteNode = planned((screen) => {
   if (!node)
     return screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; delete one at a time';
   if (node.contact.state !== 'failing') return `${nodeName(node)} is not gone; it responds`;
-  const name = lastValue(node.facts.kubernetes)?.name ?? nodeName(node);
+  const name = getLastValue(node.facts.kubernetes)?.name ?? nodeName(node);
   return () => beginAction(screen, { kind: 'delete node', name });
 });
 

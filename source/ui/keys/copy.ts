@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
 import { isSecretText } from '../../domain/tabs/resources.ts';
 import { truncate } from '../../text/width.ts';
@@ -60,7 +60,7 @@ function ofFault({ view }: Screen): string {
 function findSecretBlocker({ view }: Screen, text: string): string | null {
   const { configuration, resources } = view.getState().node.choices;
   if (configuration.showsSecrets || resources.showsSecrets) {
-    return `press ${userKey('secrets', 'v')} to hide the secrets first`;
+    return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first`;
   }
   // The arguments of a process, for example, may contain a secret.
   return isSecretText(text) ? 'this may contain a secret, so it is not copied' : null;

@@ -1,10 +1,10 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { type Fix, listRemedyCommands } from '../../domain/doctor/finding.ts';
+import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
-import { kernelLog, serviceLog } from '../../domain/logs/source.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { isDue } from '../../domain/releases/notices.ts';
+import { kernelLogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
@@ -37,7 +37,7 @@ function openPlace(screen: Screen): void {
   else if ('log' in opens) {
     screen.view.setState({ selected: address });
     // Before Talos 1.12, only dmesg has the kernel's log.
-    const source = opens.log === 'kernel' ? kernelLog(address) : serviceLog(address, opens.log);
+    const source = opens.log === 'kernel' ? kernelLogSource(address) : serviceLogSource(address, opens.log);
     showTabLog(screen, source);
   } else {
     if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
@@ -58,7 +58,10 @@ function openUpgradeForNodes(screen: Screen, addresses: readonly string[]): void
 }
 
 /** Returns the command that the role must allow and the request for the fix, or null if the fix has its own page. */
-function toActionRequest(fix: Fix, addresses: readonly string[]): readonly [GuardedCommand, ActionRequest] | null {
+function toActionRequest(
+  fix: FindingFix,
+  addresses: readonly string[],
+): readonly [GuardedCommand, ActionRequest] | null {
   if (fix.does === 'restart') {
     const targets = addresses.map((address) => ({ address, service: fix.service }));
     return ['service', { kind: 'service', verb: 'restart', targets }];
@@ -106,7 +109,7 @@ const muteAtCursor = planned((screen) => {
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
   const place = finding.node === null ? '' : ` on ${selectNodeNames(screen.cluster())(finding.node)}`;
-  return () => saveMuted(screen, getMuteId(finding), `muted${place}; ${userKey('unmute', 'M')} unmutes all`);
+  return () => saveMuted(screen, getMuteId(finding), `muted${place}; ${actionKeyLabel('unmute', 'M')} unmutes all`);
 });
 
 const unmuteAll = planned((screen) =>
@@ -174,7 +177,7 @@ export const doctorBindings: readonly Binding[] = [
     footer: 'upgrade',
     description: 'plan an upgrade, if Talos or Kubernetes is behind',
     unavailable: (screen) =>
-      selectReleaseNotices(screen.cluster()).some(isDue) ? null : 'no upgrade is known to be due',
+      selectReleaseNotices(screen.cluster()).some(shouldShowNotice) ? null : 'no upgrade is known to be due',
     run(screen) {
       closeAllPages(screen);
       openAnew(screen);

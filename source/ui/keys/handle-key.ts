@@ -1,4 +1,4 @@
-import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { pressAction } from '../actions/actions-page.ts';
 import type { Field } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -121,7 +121,7 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
   if (focus === 'sources') typeQuery(screen, key);
   else if (focus === 'actions' && pressAction(screen, key)) return;
   else if (isText(key) && key.trim() !== '')
-    screen.showNote(`${key} does nothing here; press ${userKey('help', '?')} for the keys`);
+    screen.showNote(`${key} does nothing here; press ${actionKeyLabel('help', '?')} for the keys`);
 }
 
 /**
@@ -146,7 +146,7 @@ export function handleKey(key: Key, screen: Screen, isAlone = true): void {
   const reason = binding.unavailable?.(screen) ?? null;
   if (reason === null) binding.run(screen);
   // People press Escape just to be safe, so it needs no message.
-  else if (key !== 'escape') screen.showNote(`${keyLabel(key)}: ${reason}`);
+  else if (key !== 'escape') screen.showNote(`${formatKey(key)}: ${reason}`);
 }
 
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */

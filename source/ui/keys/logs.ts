@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { focusPane } from '../core/commands.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import type { Focus, ViewState } from '../core/view-state.ts';
@@ -70,7 +70,7 @@ const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'r
 const isSearching = (screen: Screen): boolean => getLogView(screen).search !== '';
 
 const noSearch = (screen: Screen): string | null =>
-  getLogView(screen).search === '' ? `no search yet; press ${userKey('search', '/')} to search` : null;
+  getLogView(screen).search === '' ? `no search yet; press ${actionKeyLabel('search', '/')} to search` : null;
 
 const wraps = (screen: Screen): string | null => (getLogView(screen).wrap ? 'long lines are wrapped' : null);
 

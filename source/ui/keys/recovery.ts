@@ -1,9 +1,9 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import type { MemberView } from '../../domain/etcd-members.ts';
+import type { EtcdMemberView } from '../../domain/etcd-members.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
-import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
-import { recoveryNouns } from '../../domain/recovery/session.ts';
+import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
+import { recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { remainsIn, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import { onlyTarget } from '../actions/marks.ts';
@@ -37,7 +37,7 @@ function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => 
     name: task,
     footer: null,
     footerNow: (screen: Screen) =>
-      isOpen(screen) ? `show ${recoveryNouns[task]}` : offeredTask(screen) === task ? task : null,
+      isOpen(screen) ? `show ${recoveryNounByTask[task]}` : offeredTask(screen) === task ? task : null,
     urgent: isOpen,
     ...planned((screen) => planTask(screen, task, () => start(screen))),
   };
@@ -51,7 +51,11 @@ function planReplacement(screen: Screen, node: NodeRecord | string): string | ((
   if (reason !== null) return reason;
   if (typeof node === 'string') return node;
   const name = nodeName(node);
-  const step = nextReplacement(remainsIn(cluster, node, screen.sources.actions.plan), nothingReplaced, cluster.clock);
+  const step = nextReplacementStep(
+    remainsIn(cluster, node, screen.sources.actions.plan),
+    emptyReplacementHistory,
+    cluster.clock,
+  );
   if (step.kind === 'blocked') return step.message;
   if (step.kind === 'join') {
     return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
@@ -64,7 +68,7 @@ const selectedNode = (screen: Screen): NodeRecord | string =>
   (screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; replace one at a time');
 
 function selectedMember(screen: Screen): NodeRecord | string {
-  const member = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
+  const member = viewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
   return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
 }
 

@@ -1,4 +1,4 @@
-import type { Choice } from '../../domain/run/types.ts';
+import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { openPage, pageView, toggleWhole } from '../pages/commands.ts';
 import { choiceKeys, choiceName, getRunProgress, isTyped, nodeAtTurn } from '../pages/run-view.ts';
@@ -26,7 +26,7 @@ import { outdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
 /** A choice that takes effect at once explains the result and needs a typed confirmation. Others need only the key. */
-function chosen(choice: Choice, footer: string, description: string): Binding {
+function chosen(choice: RunUserChoice, footer: string, description: string): Binding {
   const isOffered = (screen: Screen): boolean => findRunChoiceBlocker(screen, choice) === null;
   return {
     name: choiceName(choice),

@@ -1,5 +1,5 @@
-import { userKey } from '../../domain/own-keys.ts';
-import type { ProcessSort } from '../../domain/tabs/processes.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { ProcessSortKey } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
 import { idOfRow, rowKey, secretsHidden, secretsShown } from '../../views/tabs/resource-table.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
@@ -35,7 +35,7 @@ async function openPager(screen: Screen): Promise<void> {
 /** A pager needs a file, and secrets must never be written to one. */
 function findPagerBlocker(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
-    return `press ${userKey('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
+    return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
   return shownLines(screen).length === 0 ? 'nothing to open' : null;
 }
 
@@ -59,7 +59,7 @@ export const configurationBindings: readonly Binding[] = [
   },
 ];
 
-const sorts: readonly ProcessSort[] = ['cpu', 'memory', 'pid', 'command'];
+const sorts: readonly ProcessSortKey[] = ['cpu', 'memory', 'pid', 'command'];
 
 function nextProcessSort(screen: Screen): void {
   const { sort } = screen.view.getState().node.choices.processes;
@@ -206,7 +206,7 @@ function leaveResource(screen: Screen): void {
 function findWatchBlocker(screen: Screen): string | null {
   const { type, id } = resourceChoices(screen);
   if (type === null) return 'only a type can be watched; press Enter to open one';
-  return id === null ? null : `only a type can be watched; press ${userKey('parent', '-')} to go back to it`;
+  return id === null ? null : `only a type can be watched; press ${actionKeyLabel('parent', '-')} to go back to it`;
 }
 
 /** The sheet has secrets if a note above its rows says that they are hidden or shown. */

@@ -1,4 +1,4 @@
-import { containerLog, serviceLog } from '../../domain/logs/source.ts';
+import { containerLogSource, serviceLogSource } from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import type { Opens, SheetRow } from '../../views/sheet.ts';
 import { beginService, findServiceActionBlocker } from '../actions/commands.ts';
@@ -53,7 +53,7 @@ export const servicesBindings: readonly Binding[] = [
     focus: ['node-services'],
     footer: 'log',
     description: 'open the selected service’s log',
-    ...toService((screen, service) => showTabLog(screen, serviceLog(getOpenNodeAddress(screen), service))),
+    ...toService((screen, service) => showTabLog(screen, serviceLogSource(getOpenNodeAddress(screen), service))),
   },
   order('R', 'restart'),
   order('U', 'start'),
@@ -92,8 +92,8 @@ function logAtCursor(screen: Screen) {
   const row = containerAtCursor(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
-  if (kind === 'talos') return serviceLog(getOpenNodeAddress(screen), id);
-  return kind === 'pod' && row?.depth === 1 ? containerLog(getOpenNodeAddress(screen), id) : null;
+  if (kind === 'talos') return serviceLogSource(getOpenNodeAddress(screen), id);
+  return kind === 'pod' && row?.depth === 1 ? containerLogSource(getOpenNodeAddress(screen), id) : null;
 }
 
 export const containersBindings: readonly Binding[] = [
@@ -112,7 +112,7 @@ export const containersBindings: readonly Binding[] = [
 
 function openPlace(screen: Screen, opens: Opens): void {
   if ('log' in opens) {
-    showTabLog(screen, serviceLog(getOpenNodeAddress(screen), opens.log));
+    showTabLog(screen, serviceLogSource(getOpenNodeAddress(screen), opens.log));
     return;
   }
   if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });

@@ -1,5 +1,5 @@
-import { userKey } from '../../domain/own-keys.ts';
-import type { KubernetesStep } from '../../domain/preflight/plan.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { stepPages, type WizardPage, wizardPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
@@ -59,7 +59,7 @@ const descriptionByPage: Readonly<Record<WizardPage, string>> = {
 const next = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
 
 /** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
-function kubernetesFirst(screen: Screen): KubernetesStep | null {
+function kubernetesFirst(screen: Screen): KubernetesUpgradeStep | null {
   const [first] = screen.plan().path.steps;
   return first?.kind === 'kubernetes' ? first : null;
 }
@@ -257,7 +257,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['commands'],
     footer: null,
     description: 'show which key starts the run',
-    run: (screen) => screen.showNote(`Enter starts nothing; press ${userKey('start-run', 'R')} to start the run`),
+    run: (screen) =>
+      screen.showNote(`Enter starts nothing; press ${actionKeyLabel('start-run', 'R')} to start the run`),
   },
   {
     name: 'copy',

@@ -1,5 +1,5 @@
-import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
-import type { Wishes } from '../../domain/kubeconfig/types.ts';
+import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import { describeWrittenFile } from '../../domain/kubeconfig/words.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -53,7 +53,9 @@ function contextNames(screen: Screen): { readonly value: string; readonly text: 
 export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partial<KubeconfigView>>[] {
   const { paths, wishes } = screen.view.getState().kubeconfig;
   const { way, makesCurrent, overwrites } = wishes;
-  const wish = (change: Partial<Wishes>): Partial<KubeconfigView> => ({ wishes: { ...wishes, ...change } });
+  const wish = (change: Partial<KubeconfigWriteOptions>): Partial<KubeconfigView> => ({
+    wishes: { ...wishes, ...change },
+  });
   const context = contextNames(screen);
   return [
     {
@@ -82,7 +84,7 @@ export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partia
       help: 'The name for kubectl --context. Enter edits it; leave it empty for the name from Talos.',
       typed: {
         text: sanitizeLine(context.text),
-        refuses: (text) => (text === '' ? null : nameProblem(text)),
+        refuses: (text) => (text === '' ? null : validateContextName(text)),
         take: (text) => wish({ contextName: text === '' ? null : text, overwrites: false }),
       },
     },

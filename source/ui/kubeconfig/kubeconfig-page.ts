@@ -1,12 +1,12 @@
-import { isAllThere } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
-  serverWarning,
-  sideEffects,
+  getServerWarning,
+  listSideEffects,
 } from '../../domain/kubeconfig/words.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -39,15 +39,16 @@ function describeStatus(
   if (failure) return [`${statusGlyphs.blocked} cannot get it`, 'blocked'];
   if (isWritten) return [`${statusGlyphs.passed} written`, 'passed'];
   if (!look) return [`${statusGlyphs.reading} checking the file`, 'reading'];
-  if (look.plan?.blocked && isAllThere(look.plan)) return [`${statusGlyphs.passed} the file has it`, 'passed'];
+  if (look.plan?.blocked && isKubeconfigUpToDate(look.plan))
+    return [`${statusGlyphs.passed} the file has it`, 'passed'];
   if (look.problem !== null || look.plan?.blocked) return [`${statusGlyphs.blocked} not written`, 'blocked'];
   if (isTyping) return ['answer below, or press Esc', 'plain'];
   return look.plan?.replaces
     ? [
-        `${statusGlyphs.warning} press ${userKey('write', 'w')} to write it; it replaces an entry, so it asks for y`,
+        `${statusGlyphs.warning} press ${actionKeyLabel('write', 'w')} to write it; it replaces an entry, so it asks for y`,
         'warning',
       ]
-    : [`${statusGlyphs.passed} ready; press ${userKey('write', 'w')} to write it`, 'passed'];
+    : [`${statusGlyphs.passed} ready; press ${actionKeyLabel('write', 'w')} to write it`, 'passed'];
 }
 
 const blockedLines = (text: string, columns: number): readonly Line[] =>
@@ -56,10 +57,10 @@ const blockedLines = (text: string, columns: number): readonly Line[] =>
 function planLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
   const { blocked } = plan;
   if (blocked !== null)
-    return isAllThere(plan) ? hanging(' ', sanitizeLine(blocked), columns) : blockedLines(blocked, columns);
+    return isKubeconfigUpToDate(plan) ? hanging(' ', sanitizeLine(blocked), columns) : blockedLines(blocked, columns);
   return [
     ...describeKubeconfigPlan(plan).flatMap((message) => hanging(' • ', sanitizeLine(message), columns)),
-    ...sideEffects(plan).flatMap(({ text, isRisky }) =>
+    ...listSideEffects(plan).flatMap(({ text, isRisky }) =>
       isRisky
         ? hanging(` ${statusGlyphs.warning} `, sanitizeLine(text), columns, 'warning')
         : hanging(' • ', sanitizeLine(text), columns),
@@ -70,7 +71,7 @@ function planLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
 function offeredLines(screen: Screen, { offered }: KubeconfigState, columns: number): readonly Line[] {
   if (!offered) return [];
   const nodes = selectNodes(screen.cluster().nodes);
-  const warning = serverWarning(offered.server, nodes);
+  const warning = getServerWarning(offered.server, nodes);
   const certificate = describeCertExpiry(offered, screen.cluster().clock);
   return [
     ...labelled('server', sanitizeLine(offered.server), columns),

@@ -1,7 +1,7 @@
-import type { Level } from '../../domain/logs/level.ts';
-import type { LinePlace } from '../../domain/logs/order.ts';
-import { sourceKey } from '../../domain/logs/source.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import type { LogLevel } from '../../domain/logs/level.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { sliceColumns } from '../../text/width.ts';
 import { initialLogView, type LogView, samePlace } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
@@ -17,7 +17,7 @@ export function changeLog(screen: Screen, change: Partial<LogView>): void {
 const getLogView = (screen: Screen): LogView => screen.view.getState().log;
 
 /** Pauses the log with the cursor on this line. */
-export function goTo(screen: Screen, place: LinePlace): void {
+export function goTo(screen: Screen, place: LogLinePosition): void {
   const log = getLogView(screen);
   changeLog(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), place) });
 }
@@ -50,13 +50,13 @@ export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string 
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
-    return `no more matches ${searchDirection === 1 ? `below; ${userKey('previous-match', 'N')} searches up` : `above; ${userKey('next-match', 'n')} searches down`}`;
+    return `no more matches ${searchDirection === 1 ? `below; ${actionKeyLabel('previous-match', 'N')} searches up` : `above; ${actionKeyLabel('next-match', 'n')} searches down`}`;
   const where = screen.reader.passed(log) ? 'no filtered line' : 'no line';
   return `${where} matches ${log.search}`;
 }
 
 /** After the highest minimum level, the cycle returns to showing all lines. */
-const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
+const nextLevels: Readonly<Record<LogLevel, LogLevel>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
 
 export function cycleLevel(screen: Screen): void {
   const level = nextLevels[getLogView(screen).level];
@@ -121,7 +121,7 @@ export function toggleMark(screen: Screen): void {
 export function findNoMarksBlocker(screen: Screen): string | null {
   return keptMarks(screen.reader.archive, getLogView(screen)).length > 0
     ? null
-    : `no marked lines; press ${userKey('mark-line', 'm')} to mark one`;
+    : `no marked lines; press ${actionKeyLabel('mark-line', 'm')} to mark one`;
 }
 
 export function goToMark(screen: Screen): void {
@@ -146,22 +146,22 @@ export function stepBack(screen: Screen): boolean {
 }
 
 /** The exporter returns a line's original text, prefixed with the log's name if several logs are shown. */
-function createTaker(screen: Screen): (place: LinePlace) => string {
+function createTaker(screen: Screen): (place: LogLinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [
-      sourceKey(source),
+      getLogSourceKey(source),
       sources.length === 1 ? '' : `${screen.nodeName(source.address)} ${source.name}: `,
     ]),
   );
   return ({ ring, line }) => {
     const mark = ring.mark(line);
     const text = mark ? `── ${markText(mark, screen.nodeName(ring.source.address))} ──` : ring.text(line);
-    return (prefixes.get(sourceKey(ring.source)) ?? '') + text;
+    return (prefixes.get(getLogSourceKey(ring.source)) ?? '') + text;
   };
 }
 
-function* exportLineTexts(screen: Screen, places: Iterable<LinePlace>): Generator<string> {
+function* exportLineTexts(screen: Screen, places: Iterable<LogLinePosition>): Generator<string> {
   const take = createTaker(screen);
   for (const place of places) yield take(place);
 }
@@ -197,7 +197,7 @@ export async function copyLines(screen: Screen): Promise<void> {
   for (const text of exportLineTexts(screen, takenPlaces(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
-      `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
+      `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${actionKeyLabel('save', 's')} to save them`,
     );
     return;
   }

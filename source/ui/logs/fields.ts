@@ -1,5 +1,5 @@
-import { readFilter, readPattern } from '../../domain/logs/filter.ts';
-import { dateTimeText, readTime } from '../../domain/logs/times.ts';
+import { parseLogFilter, parseSearch } from '../../domain/logs/filter.ts';
+import { formatLogDateTime, parseTimeInput } from '../../domain/logs/times.ts';
 import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
@@ -23,7 +23,7 @@ export function openField(screen: Screen, kind: LogFieldKind): void {
 }
 
 function findInputError(kind: LogFieldKind, text: string): string | null {
-  const read = kind === 'search' ? readPattern(text) : kind === 'filter' ? readFilter(text) : null;
+  const read = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text) : null;
   return read !== null && 'problem' in read ? read.problem : null;
 }
 
@@ -67,11 +67,11 @@ async function save(screen: Screen, path: string, everything: boolean): Promise<
 
 /** Returns a text such as "2026-11-23 04:20:31". */
 function momentText(time: number): string {
-  return dateTimeText(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
+  return formatLogDateTime(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
 }
 
 function goToTime(screen: Screen, text: string): string | null {
-  const time = readTime(text, Date.now());
+  const time = parseTimeInput(text, Date.now());
   return typeof time === 'number' ? goToMoment(screen, time) : time.problem;
 }
 

@@ -1,9 +1,9 @@
 import { levelLetters } from '../../domain/logs/level.ts';
-import { type LogLine, readLine } from '../../domain/logs/line.ts';
-import type { LinePlace } from '../../domain/logs/order.ts';
+import { type LogLine, parseLogLine } from '../../domain/logs/line.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
-import { sourceKey } from '../../domain/logs/source.ts';
-import { clockText, shortClockText } from '../../domain/logs/times.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
+import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
 import { type Body, buildLineBody, wrappedHeight } from './line-rows.ts';
@@ -41,7 +41,7 @@ function getTimeWidth(columns: number): number {
 }
 
 /**
- * @param names - the names of the visible logs, by `sourceKey`
+ * @param names - the names of the visible logs, by `getLogSourceKey`
  * @param size - the space for log lines, without the title and the error line
  */
 export function computeLogLayout(
@@ -64,18 +64,18 @@ export function computeLogLayout(
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
-export function logLineAt({ ring, line }: LinePlace): LogLine & { readonly text: string } {
+export function logLineAt({ ring, line }: LogLinePosition): LogLine & { readonly text: string } {
   const text = ring.text(line);
-  return { text, ...readLine(text, ring.time(line)) };
+  return { text, ...parseLogLine(text, ring.time(line)) };
 }
 
-export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
+export function bodyAt(place: LogLinePosition, { view }: LogFormat): Body {
   const line = logLineAt(place);
   return buildLineBody(line.text, line, view.raw);
 }
 
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
-export function createLineHeightGetter(format: LogFormat): (place: LinePlace) => number {
+export function createLineHeightGetter(format: LogFormat): (place: LogLinePosition) => number {
   if (!format.view.wrap) return () => 1;
   const maxRows = Math.min(maxWrappedRows, format.rows);
   return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, maxRows));
@@ -90,7 +90,7 @@ export interface LineHead {
 
 function timeText(time: number | null, { view, clock, timeWidth }: LogFormat): string {
   if (timeWidth === 0) return '';
-  const text = (timeWidth === timeWidths.long ? clockText : shortClockText)(time, view.times, clock);
+  const text = (timeWidth === timeWidths.long ? formatLogTime : formatShortLogTime)(time, view.times, clock);
   return `${fitToWidth(text.trim(), timeWidth, 'right')} `;
 }
 
@@ -105,8 +105,8 @@ function nameText(text: string, columns: number): string {
   return padEnd(truncate(text, columns - displayWidth(end)) + end, columns);
 }
 
-export function buildLinePrefix({ ring }: LinePlace, line: LogLine, format: LogFormat): LineHead {
-  const name = format.sourceWidth === 0 ? null : (format.names.get(sourceKey(ring.source)) ?? null);
+export function buildLinePrefix({ ring }: LogLinePosition, line: LogLine, format: LogFormat): LineHead {
+  const name = format.sourceWidth === 0 ? null : (format.names.get(getLogSourceKey(ring.source)) ?? null);
   return {
     time: timeText(line.time, format),
     level: format.view.raw ? '' : `${levelLetters[line.level]} `,

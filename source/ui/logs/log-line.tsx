@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { levelNames } from '../../domain/logs/level.ts';
-import type { LinePlace } from '../../domain/logs/order.ts';
-import { dateTimeText } from '../../domain/logs/times.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
+import { formatLogDateTime } from '../../domain/logs/times.ts';
 import { fitToWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
@@ -14,7 +14,7 @@ const labelWidth = 10;
 
 /** Returns a text such as "2026-11-23 05:58:06.551 local time (2026-11-23T04:58:06.551Z)". */
 function fullTime(time: number): string {
-  return `${dateTimeText(time, 'local')} local time (${new Date(time).toISOString()})`;
+  return `${formatLogDateTime(time, 'local')} local time (${new Date(time).toISOString()})`;
 }
 
 function labelled(label: string, text: string, columns: number): readonly Line[] {
@@ -45,7 +45,7 @@ export function eachField(text: string): string[] {
   return fields;
 }
 
-function detailLines(place: LinePlace, nodeName: string, columns: number): readonly Line[] {
+function detailLines(place: LogLinePosition, nodeName: string, columns: number): readonly Line[] {
   const { source } = place.ring;
   const head = [
     ...labelled('node', `${nodeName} (${source.address})`, columns),

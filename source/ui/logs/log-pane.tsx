@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
-import type { LinePlace } from '../../domain/logs/order.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { stepOfSilence } from '../../views/words.ts';
@@ -37,7 +37,7 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
     const signs = {
       isCursor: samePlace(place, page.cursor),
       isChosen: ends !== null && isBetween(reader.archive, ends, place),
-      isMarked: view.marks.some((mark: LinePlace) => samePlace(mark, place)),
+      isMarked: view.marks.some((mark: LogLinePosition) => samePlace(mark, place)),
     };
     return Array.from({ length: height }, (_, row) => ({ drawn, row, place, ...signs }));
   });

@@ -1,9 +1,9 @@
 import { Text } from 'ink';
 import { memo, type ReactElement } from 'react';
-import type { Level } from '../../domain/logs/level.ts';
-import type { LinePlace } from '../../domain/logs/order.ts';
+import type { LogLevel } from '../../domain/logs/level.ts';
+import type { LogLinePosition } from '../../domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
-import { sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
@@ -14,7 +14,7 @@ import { buildLineBody, cutRow, type LogSpan, type LogSpanRow, wrapRows } from '
 
 interface DrawnLine {
   readonly head: LineHead;
-  readonly level: Level;
+  readonly level: LogLevel;
   readonly rows: readonly LogSpanRow[];
   /** This is true if the line matches the search. */
   readonly isHit: boolean;
@@ -28,7 +28,7 @@ interface DrawnMark {
 export type Drawn = DrawnLine | DrawnMark;
 
 /** Renders a page's lines. An unchanged line gives the same object, so that React does not re-render it. */
-type Drawer = (places: readonly LinePlace[], format: LogFormat) => readonly Drawn[];
+type Drawer = (places: readonly LogLinePosition[], format: LogFormat) => readonly Drawn[];
 
 /** The mark is stored with the rendered line, because a line's mark can change later. */
 interface Kept {
@@ -45,12 +45,12 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
   let kept: Page = new Map();
   let keptFor = '';
 
-  function draw(place: LinePlace, mark: LogMark | null, format: LogFormat): Drawn {
+  function draw(place: LogLinePosition, mark: LogMark | null, format: LogFormat): Drawn {
     const { view, bodyWidth, rows, names, sourceWidth } = format;
     if (mark) {
       const { source } = place.ring;
       const text = markText(mark, nodeNames(source.address));
-      const whose = sourceWidth === 0 ? '' : (names.get(sourceKey(source))?.text ?? '');
+      const whose = sourceWidth === 0 ? '' : (names.get(getLogSourceKey(source))?.text ?? '');
       // The node's name is not repeated if the text already starts with it.
       return { mark: whose === '' || text.startsWith(whose) ? text : `${whose}: ${text}` };
     }
@@ -111,13 +111,13 @@ function getGutterGlyph({ isCursor, isChosen, isMarked }: LineSigns, drawn: Draw
   return 'mark' in drawn || !drawn.isHit ? ' ' : '*';
 }
 
-const levelTones: Readonly<Partial<Record<Level, Tone>>> = { 3: 'warning', 4: 'blocked', 5: 'blocked' };
+const levelTones: Readonly<Partial<Record<LogLevel, Tone>>> = { 3: 'warning', 4: 'blocked', 5: 'blocked' };
 
 function colour(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
 
-function LogSpanText({ piece, level }: { readonly piece: LogSpan; readonly level: Level }): ReactElement {
+function LogSpanText({ piece, level }: { readonly piece: LogSpan; readonly level: LogLevel }): ReactElement {
   if (piece.kind === 'hit') return <Text inverse>{piece.text}</Text>;
   if (piece.kind === 'message') return <Text {...colour(levelColours[level])}>{piece.text}</Text>;
   return <Text dimColor>{piece.text}</Text>;

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { displayWidth, truncateMiddle } from '../../text/width.ts';
 import { LineText, Rule } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
@@ -69,7 +69,7 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
   const { hasTitle, hasPart, list } = layoutPicker(rows);
   const { top, end } = windowAround(heights, picker.cursor, previousTop.current, list);
   previousTop.current = top;
-  const chosen = new Set(picker.chosen.map(sourceKey));
+  const chosen = new Set(picker.chosen.map(getLogSourceKey));
   const room = columns - ' ▸ [x] '.length - 1;
   const nameWidth = getNameWidth(choices, room);
   const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;

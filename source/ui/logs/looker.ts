@@ -1,17 +1,23 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import { compileLogFilter, type LogFilter, type Pattern, readFilter, readPattern } from '../../domain/logs/filter.ts';
-import { type Selection, select } from '../../domain/logs/selection.ts';
-import { hasRequests } from '../../domain/logs/source.ts';
+import {
+  compileLogFilter,
+  type LogFilter,
+  parseLogFilter,
+  parseSearch,
+  type SearchPattern,
+} from '../../domain/logs/filter.ts';
+import { createFilteredSequence, type FilteredLogSequence } from '../../domain/logs/selection.ts';
+import { isRequestLog } from '../../domain/logs/source.ts';
 import type { LogView } from '../core/log-view.ts';
 
 /** Scans lines for the filter and the search, one time slice at a time. */
 export interface Looker {
   /** Returns the lines that pass the filter and level, or null if neither is set and no requests are hidden. */
-  passed(view: LogView): Selection | null;
+  passed(view: LogView): FilteredLogSequence | null;
   /** Returns whether the log lines about requests served by machined are hidden. */
   hidesRequests(view: LogView): boolean;
   /** Returns the filtered lines that match the search, or null if there is no search. */
-  hits(view: LogView): Selection | null;
+  hits(view: LogView): FilteredLogSequence | null;
   /** Advances the filter and search scans as far as possible within a frame, and schedules the rest. */
   look(view: LogView): void;
   /** Finishes scanning for the filter, in slices. */
@@ -44,15 +50,15 @@ function remembering<T>(make: (view: LogView) => T) {
 }
 
 /** Returns null if the search text is empty or invalid. */
-export function parseSearchPattern(search: string): Pattern | null {
-  const pattern = readPattern(search);
+export function parseSearchPattern(search: string): SearchPattern | null {
+  const pattern = parseSearch(search);
   return pattern === null || 'problem' in pattern ? null : pattern;
 }
 
 /** An invalid or incomplete filter hides nothing. */
 function buildLogFilter(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
-  const read = readFilter(filter);
+  const read = parseLogFilter(filter);
   const patterns = 'problem' in read ? { include: [], exclude: [] } : read;
   // Requests are not hidden during a search or an including filter, as the user may be looking for one.
   const hidesRequests = !raw && search.trim() === '' && patterns.include.length === 0;
@@ -64,18 +70,20 @@ export const hasFilter = ({ filter, level }: LogView): boolean => filter.trim() 
 export function createLooker({ archive, now, later, onObserved }: LookerOptions): Looker {
   let callOff: (() => void) | null = null;
   let drawnAt = 0;
-  let looking: readonly Selection[] = [];
+  let looking: readonly FilteredLogSequence[] = [];
 
   const hidesRequests = (view: LogView): boolean =>
-    archive.rings.some(({ source }) => hasRequests(source)) && buildLogFilter(view).hidesRequests === true;
+    archive.rings.some(({ source }) => isRequestLog(source)) && buildLogFilter(view).hidesRequests === true;
   const filtered = remembering((view) =>
     hasFilter(view) || hidesRequests(view)
-      ? select(archive, compileLogFilter(buildLogFilter(view), null), { withMarks: true })
+      ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), null), { withMarks: true })
       : null,
   );
   const searched = remembering((view) => {
     const pattern = parseSearchPattern(view.search);
-    return pattern ? select(archive, compileLogFilter(buildLogFilter(view), pattern), { withMarks: false }) : null;
+    return pattern
+      ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), pattern), { withMarks: false })
+      : null;
   });
   const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${view.level} ${view.filter}`, view);
   const hits = (view: LogView) => searched(`${view.level} ${view.filter}\n${view.search}`, view);

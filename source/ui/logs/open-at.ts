@@ -1,12 +1,12 @@
 import {
-  earlierBootLog,
-  eventLog,
-  kernelLog,
+  earlierBootLogSource,
+  eventLogSource,
+  kernelLogSource,
   type LogMoment,
   type LogSource,
-  serviceLog,
+  serviceLogSource,
 } from '../../domain/logs/source.ts';
-import { bootedAt } from '../../domain/on-the-way.ts';
+import { getBootTime } from '../../domain/on-the-way.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { changeLog, followAgain } from './commands.ts';
@@ -18,16 +18,21 @@ export const isEarlierBootShown = (screen: Screen): boolean =>
 /** Switches the shown nodes between the kernel log of the previous boot and that of the current one. */
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
-  const createSource = isEarlierBootShown(screen) ? kernelLog : earlierBootLog;
+  const createSource = isEarlierBootShown(screen) ? kernelLogSource : earlierBootLogSource;
   changeLog(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
 }
 
 function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
   const node = screen.cluster().nodes.byId[address];
-  const booted = node ? bootedAt(node) : null;
+  const booted = node ? getBootTime(node) : null;
   // Only the kernel log is read from earlier boots.
-  if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLog(address, moment);
-  const source = id === 'kernel' ? kernelLog(address) : id === 'events' ? eventLog(address) : serviceLog(address, id);
+  if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLogSource(address, moment);
+  const source =
+    id === 'kernel'
+      ? kernelLogSource(address)
+      : id === 'events'
+        ? eventLogSource(address)
+        : serviceLogSource(address, id);
   return { ...source, moment };
 }
 

@@ -1,16 +1,16 @@
-import { withoutDial } from '../../domain/failure.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { withoutDialPrefix } from '../../domain/failure.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import {
-  containerLog,
-  containerParts,
-  eventLog,
-  kernelLog,
+  containerLogSource,
+  eventLogSource,
+  getLogSourceKey,
+  kernelLogSource,
   type LogSource,
   logsWithoutService,
-  serviceLog,
-  sourceKey,
+  parseContainerId,
+  serviceLogSource,
 } from '../../domain/logs/source.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import type { Containers, LogChoice, Picker } from '../core/log-view.ts';
 
@@ -22,14 +22,14 @@ const choice = (name: string, place: string, sources: readonly LogSource[]): Log
 });
 
 function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
-  const services = lastValue(facts.services) ?? [];
-  return services.map(({ id }) => serviceLog(address, id));
+  const services = getLastValue(facts.services) ?? [];
+  return services.map(({ id }) => serviceLogSource(address, id));
 }
 
 /** Offers each service across several nodes, followed by the kernel logs and events of all of them. */
 function acrossNodes(nodes: readonly NodeRecord[], all = 'all nodes'): readonly LogChoice[] {
   if (nodes.length < 2) return [];
-  const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane').length;
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').length;
   const byName = Map.groupBy(nodes.flatMap(listServiceLogs), ({ name }) => name);
   const services = [...byName]
     .filter(([, sources]) => sources.length > 1)
@@ -43,12 +43,12 @@ function acrossNodes(nodes: readonly NodeRecord[], all = 'all nodes'): readonly 
     choice(
       'kernel',
       all,
-      nodes.map(({ address }) => kernelLog(address)),
+      nodes.map(({ address }) => kernelLogSource(address)),
     ),
     choice(
       'events',
       all,
-      nodes.map(({ address }) => eventLog(address)),
+      nodes.map(({ address }) => eventLogSource(address)),
     ),
   ];
 }
@@ -65,14 +65,14 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
     case 'reading':
       return waiting(' (loading …)');
     case 'failed':
-      return waiting(`: ${withoutDial(containers.message, address)} (↵ retries)`);
+      return waiting(`: ${withoutDialPrefix(containers.message, address)} (↵ retries)`);
     case 'read':
       if (containers.found.length === 0) return waiting(': none');
       return containers.found.map(({ id, isRunning }) =>
         // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
-          ? choice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [containerLog(address, id)])
-          : choice(`container ${id}`, `${name}, not running`, [containerLog(address, id)]),
+          ? choice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [containerLogSource(address, id)])
+          : choice(`container ${id}`, `${name}, not running`, [containerLogSource(address, id)]),
       );
   }
 }
@@ -81,10 +81,10 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
 function containersByName(containers: Picker['containers']): readonly LogChoice[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
-      ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => containerLog(address, id))
+      ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => containerLogSource(address, id))
       : [],
   );
-  return [...Map.groupBy(running, ({ name }) => containerParts(name).container ?? name)]
+  return [...Map.groupBy(running, ({ name }) => parseContainerId(name).container ?? name)]
     .filter(([, sources]) => sources.length > 1)
     .map(([name, sources]) => choice(`container ${name}`, 'all running', sources));
 }
@@ -92,8 +92,8 @@ function containersByName(containers: Picker['containers']): readonly LogChoice[
 function ofNode(node: NodeRecord, containers: Containers | undefined): readonly LogChoice[] {
   const { address } = node;
   const name = nodeName(node);
-  const own = [...listServiceLogs(node), kernelLog(address), eventLog(address)];
-  const more = logsWithoutService.map((log) => serviceLog(address, log));
+  const own = [...listServiceLogs(node), kernelLogSource(address), eventLogSource(address)];
+  const more = logsWithoutService.map((log) => serviceLogSource(address, log));
   return [
     choice('all logs', name, [...own, ...more]),
     ...[...own, ...more].map((source) => choice(source.name, name, [source])),
@@ -133,15 +133,15 @@ export function matching(choices: readonly LogChoice[], query: string): readonly
 
 /** Returns whether all, some or none of the choice's logs are selected. */
 export function chosenPart({ sources }: LogChoice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
-  const count = sources.filter((source) => chosen.has(sourceKey(source))).length;
+  const count = sources.filter((source) => chosen.has(getLogSourceKey(source))).length;
   if (count === 0) return 'none';
   return count === sources.length ? 'all' : 'some';
 }
 
 /** Selects all logs of the choice, or deselects them if all are selected. */
 export function toggleChoice(chosen: readonly LogSource[], one: LogChoice): readonly LogSource[] {
-  const keys = new Set(chosen.map(sourceKey));
-  const own = new Set(one.sources.map(sourceKey));
-  if (chosenPart(one, keys) === 'all') return chosen.filter((source) => !own.has(sourceKey(source)));
-  return [...chosen, ...one.sources.filter((source) => !keys.has(sourceKey(source)))];
+  const keys = new Set(chosen.map(getLogSourceKey));
+  const own = new Set(one.sources.map(getLogSourceKey));
+  if (chosenPart(one, keys) === 'all') return chosen.filter((source) => !own.has(getLogSourceKey(source)));
+  return [...chosen, ...one.sources.filter((source) => !keys.has(getLogSourceKey(source)))];
 }

@@ -1,6 +1,6 @@
-import { findIn } from '../../domain/logs/filter.ts';
-import { allLines, type LinePlace, type LogOrder } from '../../domain/logs/order.ts';
-import type { Selection } from '../../domain/logs/selection.ts';
+import { findMatchRanges } from '../../domain/logs/filter.ts';
+import { createFullSequence, type LogLinePosition, type LogSequence } from '../../domain/logs/order.ts';
+import type { FilteredLogSequence } from '../../domain/logs/selection.ts';
 import {
   type LineCountsAtPause,
   type LogPage,
@@ -20,25 +20,25 @@ const maxCountedLines = 1000;
 /** Moving up by at least this many lines always goes to the first line. */
 const toTheFirst = 100_000;
 
-function countUnseenLines(order: LogOrder, arrived: number, last: LinePlace | undefined): number {
+function countUnseenLines(order: LogSequence, arrived: number, last: LogLinePosition | undefined): number {
   if (!last || arrived === 0 || arrived > maxCountedLines) return arrived;
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
 
-const toScanProgress = (selection: Selection | null): SearchHit | null =>
+const toScanProgress = (selection: FilteredLogSequence | null): SearchHit | null =>
   selection && { count: selection.count, progress: selection.progress };
 
 /** Returns undefined if the steps go past the last line. Steps up stop at the first line. */
-function stepped(order: LogOrder, from: LinePlace, steps: number): LinePlace | undefined {
+function stepped(order: LogSequence, from: LogLinePosition, steps: number): LogLinePosition | undefined {
   if (steps > 0) return order.after(from, steps)[steps - 1];
   const [first] = order.after(null, 1);
   return (-steps >= toTheFirst ? first : order.before(from, -steps).at(-1)) ?? from;
 }
 
 interface PausedViewport {
-  readonly top: LinePlace;
-  readonly cursor: LinePlace;
-  readonly places: readonly LinePlace[];
+  readonly top: LogLinePosition;
+  readonly cursor: LogLinePosition;
+  readonly places: readonly LogLinePosition[];
 }
 
 /**
@@ -46,14 +46,14 @@ interface PausedViewport {
  * cursor off the screen, it is centred again. If they left free space, earlier lines fill it.
  */
 function resolvePausedViewport(
-  order: LogOrder,
+  order: LogSequence,
   pause: LogPause,
   { rows, heightOf }: WindowSize,
   isSameOrder: boolean,
 ): PausedViewport | null {
   const cursor = nearest(order, pause.cursor);
   if (!cursor) return null;
-  const at = (place: LinePlace | null) => {
+  const at = (place: LogLinePosition | null) => {
     const { places, isFull } = fillDown(order, place, rows, heightOf);
     return { top: places[0] ?? cursor, cursor, places, isFull };
   };
@@ -68,8 +68,8 @@ function resolvePausedViewport(
 }
 
 /** Each order gets a number, because storing the order itself would keep dropped lines in memory. */
-function numbering(): (order: LogOrder) => number {
-  const numbers = new WeakMap<LogOrder, number>();
+function numbering(): (order: LogSequence) => number {
+  const numbers = new WeakMap<LogSequence, number>();
   let last = 0;
   return (order) => {
     const number = numbers.get(order) ?? ++last;
@@ -80,20 +80,20 @@ function numbering(): (order: LogOrder) => number {
 
 export function createLogReader(options: LookerOptions): LogReader {
   const { archive } = options;
-  const everything = allLines(archive);
+  const everything = createFullSequence(archive);
   const looker = createLooker(options);
   const followed = createFollowWindow(archive);
 
   /** This only covers the lines scanned so far. */
-  const passing = (view: LogView): LogOrder => looker.passed(view) ?? everything;
+  const passing = (view: LogView): LogSequence => looker.passed(view) ?? everything;
 
   const getOrderId = numbering();
 
-  const getViewport = (order: LogOrder, pause: LogPause, size: WindowSize): PausedViewport | null =>
+  const getViewport = (order: LogSequence, pause: LogPause, size: WindowSize): PausedViewport | null =>
     resolvePausedViewport(order, pause, size, getOrderId(order) === pause.seen.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
-  function arrivedSince(order: LogOrder, seen: LineCountsAtPause): number {
+  function arrivedSince(order: LogSequence, seen: LineCountsAtPause): number {
     const all = archive.arrived - seen.all;
     if (order === everything) return all;
     return Math.min(all, order.arrived - (getOrderId(order) === seen.order ? seen.passed : 0));
@@ -110,15 +110,15 @@ export function createLogReader(options: LookerOptions): LogReader {
     return { places, cursor, unseen: countUnseenLines(order, arrived, places.at(-1)) };
   }
 
-  function topNow({ pause }: LogView, order: LogOrder, size: WindowSize): LinePlace | undefined {
+  function topNow({ pause }: LogView, order: LogSequence, size: WindowSize): LogLinePosition | undefined {
     return pause ? getViewport(order, pause, size)?.top : followed.places(order, size)[0];
   }
 
-  function getLineCounts({ pause }: LogView, order: LogOrder): LineCountsAtPause {
+  function getLineCounts({ pause }: LogView, order: LogSequence): LineCountsAtPause {
     return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: getOrderId(order) };
   }
 
-  function pausedWith(view: LogView, size: WindowSize, cursor: LinePlace, isUpwards: boolean): LogPause {
+  function pausedWith(view: LogView, size: WindowSize, cursor: LogLinePosition, isUpwards: boolean): LogPause {
     const order = passing(view);
     const top = topNow(view, order, size) ?? cursor;
     return { ...followCursor(order, { top, cursor }, size, isUpwards), seen: getLineCounts(view, order) };
@@ -134,7 +134,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     return cursor ? pausedWith(view, size, cursor, steps < 0) : null;
   }
 
-  function pausedAt(view: LogView, size: WindowSize, place: LinePlace): LogPause | null {
+  function pausedAt(view: LogView, size: WindowSize, place: LogLinePosition): LogPause | null {
     looker.look(view);
     const order = passing(view);
     const cursor = nearest(order, place);
@@ -178,7 +178,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     hidesRequests: looker.hidesRequests,
     hitsIn(view, text) {
       const pattern = parseSearchPattern(view.search);
-      return pattern ? findIn(pattern, text) : [];
+      return pattern ? findMatchRanges(pattern, text) : [];
     },
     lineAt: (view, time) => passing(view).from(time, 1)[0] ?? null,
     stop: looker.stop,

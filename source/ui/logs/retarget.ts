@@ -1,5 +1,5 @@
-import { kernelLog, type LogSource, serviceLog, sourceKey } from '../../domain/logs/source.ts';
-import type { NodeRecord, Service } from '../../domain/node.ts';
+import { getLogSourceKey, kernelLogSource, type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import { atNewLogs } from '../core/log-view.ts';
 import { serviceIndex } from '../core/services.ts';
 import { chosenService, type ViewStore } from '../core/view-state.ts';
@@ -8,7 +8,7 @@ export interface RetargetOptions {
   readonly view: ViewStore;
   readonly isLogShown: () => boolean;
   readonly selectedNode: () => NodeRecord | undefined;
-  readonly shownServices: () => readonly Service[];
+  readonly shownServices: () => readonly TalosService[];
   /** Returns a log that takes priority over the selected service's log, or null. */
   readonly otherLog: () => LogSource | null;
   /** Returns the address of the node whose kernel log accompanies the run, or null if no run is shown. */
@@ -18,7 +18,7 @@ export interface RetargetOptions {
 }
 
 function withoutDoubles(sources: readonly LogSource[]): readonly LogSource[] {
-  const keys = sources.map(sourceKey);
+  const keys = sources.map(getLogSourceKey);
   return sources.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
@@ -30,14 +30,14 @@ export function createRetarget(options: RetargetOptions): () => void {
     const node = selectedNode();
     const services = shownServices();
     const service = services[serviceIndex(services, chosenService(view.getState(), node?.address))];
-    return node && service ? serviceLog(node.address, service.id) : null;
+    return node && service ? serviceLogSource(node.address, service.id) : null;
   }
 
   /** A hidden log is followed only if the user picked it, because its lines would otherwise be lost. */
   function wantedLogs(): readonly LogSource[] {
     const { picked } = view.getState().log;
     const address = runNode();
-    if (address !== null) return withoutDoubles([...(picked ?? []), kernelLog(address)]);
+    if (address !== null) return withoutDoubles([...(picked ?? []), kernelLogSource(address)]);
     if (picked) return picked;
     const source = otherLog() ?? logUnderCursor();
     return source && isLogShown() ? [source] : [];
@@ -46,7 +46,7 @@ export function createRetarget(options: RetargetOptions): () => void {
   let wanted = '';
   return () => {
     const sources = wantedLogs();
-    const keys = sources.map(sourceKey).join('\n');
+    const keys = sources.map(getLogSourceKey).join('\n');
     if (keys === wanted) return;
     wanted = keys;
     view.setState(({ log, shownLog, dialog }) => ({

@@ -1,5 +1,5 @@
-import { hash } from '../../domain/hash.ts';
-import { containerParts, type LogSource, sourceKey } from '../../domain/logs/source.ts';
+import { hashText } from '../../domain/hash.ts';
+import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 
 export interface SourceName {
   readonly text: string;
@@ -32,7 +32,7 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   return new Map(
     // The keys are sorted so that the result does not depend on the order of selection.
     keys.toSorted().map((key) => {
-      const own = hash(key) % darkColours;
+      const own = hashText(key) % darkColours;
       const round = Array.from({ length: darkColours }, (_, step) => (own + step) % darkColours);
       const places = [...round, ...round.map((place) => place + darkColours)];
       const place = places.find((one) => !taken.has(one)) ?? own;
@@ -44,7 +44,7 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
 
 /** Returns the container's name alone, with its pod, and in full. */
 function containerNames(id: string): readonly string[] {
-  const { pod, container } = containerParts(id);
+  const { pod, container } = parseContainerId(id);
   const short = pod.slice(pod.indexOf('/') + 1);
   return [container ?? short, container ? `${short}:${container}` : short, id];
 }
@@ -73,10 +73,10 @@ export function nameSources(
     ? [own(0), own(1), own(2), both(2)]
     : [...(isOneName ? [nodes] : []), both(0), both(1), both(2)];
   const names = tries.find(allDiffer) ?? sources.map((source) => `${source.address}/${source.name}`);
-  const ownColours = assignColours(sources.map(sourceKey));
+  const ownColours = assignColours(sources.map(getLogSourceKey));
   return new Map(
     sources.map((source, index) => {
-      const key = sourceKey(source);
+      const key = getLogSourceKey(source);
       const colour = ownColours.get(key) ?? colours[0];
       return [key, { text: names[index] ?? source.name, colour }];
     }),

@@ -1,4 +1,4 @@
-import { sourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
 import type { Containers, Picker } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import type { Key } from '../input/keys.ts';
@@ -76,7 +76,7 @@ export function showChosen(screen: Screen): void {
   const { cursor, chosen, query } = screen.view.getState().picker;
   const one = screen.choices()[cursor];
   const before = screen.view.getState().log.picked ?? [];
-  const isUntouched = chosen.map(sourceKey).join('\n') === before.map(sourceKey).join('\n');
+  const isUntouched = chosen.map(getLogSourceKey).join('\n') === before.map(getLogSourceKey).join('\n');
   // Enter without changes keeps the selection. Enter after typing a name selects only that entry.
   const isAsItWas = isUntouched && chosen.length > 0 && cursor === 0 && query.text === '';
   const wantsOne = isUntouched && !isAsItWas;

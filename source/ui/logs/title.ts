@@ -1,9 +1,9 @@
-import type { Nodes } from '../../domain/inventory.ts';
+import type { NodeInventory } from '../../domain/inventory.ts';
 import { getLoadError } from '../../domain/loaded.ts';
-import { type Level, levelNames } from '../../domain/logs/level.ts';
-import { sourceKey } from '../../domain/logs/source.ts';
-import { isSilent, type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { type LogLevel, levelNames } from '../../domain/logs/level.ts';
+import { getLogSourceKey } from '../../domain/logs/source.ts';
+import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
@@ -24,7 +24,7 @@ function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNa
     const missing = sources.filter(({ status }) => status === wanted);
     const [first, ...others] = missing;
     if (!first || missing.length === sources.length) return first ? verb : null;
-    const name = names.get(sourceKey(first.source))?.text;
+    const name = names.get(getLogSourceKey(first.source))?.text;
     return `${verb} ${others.length === 0 ? name : `${missing.length} of ${sources.length}`}`;
   };
   const isAnyOpen = sources.some(({ status }) => status === 'following');
@@ -37,11 +37,11 @@ function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNa
  * Names the nodes of these logs that stopped responding, or returns null. Their streams stay open for many minutes, so
  * nothing else shows that no new lines can arrive.
  */
-export function silenceText(sources: readonly FollowedLog[], { byId }: Nodes): string | null {
+export function silenceText(sources: readonly FollowedLog[], { byId }: NodeInventory): string | null {
   const silent = new Set(
     sources.flatMap(({ source, status }) => {
       const node = byId[source.address];
-      return status === 'following' && node && node.contact.failures >= triesUntilUnhealthy ? [node] : [];
+      return status === 'following' && node && node.contact.failures >= failureThreshold ? [node] : [];
     }),
   );
   const [first] = silent;
@@ -59,7 +59,7 @@ function describeMatchCount({ count: number, progress }: SearchHit, one: string,
 }
 
 /** Returns e.g. "warning and worse". */
-export function describeLevelFilter(level: Level): string {
+export function describeLevelFilter(level: LogLevel): string {
   return level >= 4 ? 'errors' : `${levelNames[level]} and worse`;
 }
 
@@ -144,13 +144,13 @@ export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: No
 }
 
 /** Raw mode shows every line as it was written. */
-const rawKey = (): string => userKey('raw', 'o');
+const rawKey = (): string => actionKeyLabel('raw', 'o');
 
 export function noLogText(node: NodeRecord | undefined): string {
   if (!node) return 'No node is selected.';
   const name = nodeName(node);
-  const others = `${userKey('logs', 'L')} lists other logs.`;
-  if (isSilent(node)) return `${name} is not responding, so it has no log to show. ${others}`;
+  const others = `${actionKeyLabel('logs', 'L')} lists other logs.`;
+  if (isUnresponsive(node)) return `${name} is not responding, so it has no log to show. ${others}`;
   if (getLoadError(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
   return `Waiting for the services of ${name} …`;
 }

@@ -1,17 +1,18 @@
 import { hasServiceFailed } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import type { Level } from '../../domain/logs/level.ts';
-import type { NodeRecord, Service } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { LogLevel } from '../../domain/logs/level.ts';
+import type { NodeRecord, TalosService } from '../../domain/node.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { clockTime } from '../../views/words.ts';
 import type { LogReader } from '../core/log-view.ts';
 import type { ViewState } from '../core/view-state.ts';
 import { hasFilter } from './looker.ts';
 
-export const warningLevel: Level = 3;
+export const warningLevel: LogLevel = 3;
 
 /** A service that only waits or starts does not count, because the log would change every second during a boot. */
-export const isBrokenService = (service: Service): boolean => hasServiceFailed(service) || service.health === 'Fail';
+export const isBrokenService = (service: TalosService): boolean =>
+  hasServiceFailed(service) || service.health === 'Fail';
 
 /** Whether the user has left the log pane to talos-tui: they work in the table, and have chosen no log and no filter. */
 export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
@@ -19,14 +20,14 @@ export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
 
 /** The log of a broken service is shown whole, because its last words, such as a panic, may have no level. */
 export const isServiceBroken = (node: NodeRecord | undefined, id: string): boolean =>
-  (node && lastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
+  (node && getLastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
 
-export const warningsOnlyText = (): string => `warnings only (${userKey('log-pane', 'l')} shows all)`;
+export const warningsOnlyText = (): string => `warnings only (${actionKeyLabel('log-pane', 'l')} shows all)`;
 
 /** The text of a pane that hides all its lines; null if the log has none, or is still being scanned. */
 export function noWarningsText({ everything }: LogReader, progress: number): string | null {
   const [first] = everything.after(null, 1);
   if (!first || progress < 1) return null;
   const since = clockTime(first.ring.time(first.line));
-  return `No warnings or errors since ${since}. Press ${userKey('log-pane', 'l')} to see every line.`;
+  return `No warnings or errors since ${since}. Press ${actionKeyLabel('log-pane', 'l')} to see every line.`;
 }

@@ -1,5 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
+import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -11,21 +11,26 @@ import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
-  readonly places: readonly LinePlace[];
+  readonly places: readonly LogLinePosition[];
   /** This is true if the lines fill all rows. */
   readonly isFull: boolean;
 }
 
 /** Returns the given line if `order` contains it, otherwise the next line, otherwise the previous one. */
-export function nearest(order: LogOrder, place: LinePlace): LinePlace | null {
+export function nearest(order: LogSequence, place: LogLinePosition): LogLinePosition | null {
   const [before] = order.before(place, 1);
   return order.after(before ?? null, 1)[0] ?? before ?? null;
 }
 
-export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, heightOf: LineHeightGetter): LogWindow {
+export function fillDown(
+  order: LogSequence,
+  top: LogLinePosition | null,
+  rows: number,
+  heightOf: LineHeightGetter,
+): LogWindow {
   const first = top === null ? null : nearest(order, top);
   if (!first) return { places: [], isFull: false };
-  const places: LinePlace[] = [];
+  const places: LogLinePosition[] = [];
   let used = 0;
   for (const place of [first, ...order.after(first, rows)]) {
     if (used >= rows) return { places, isFull: true };
@@ -37,13 +42,13 @@ export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, h
 
 /** Returns the top line of a window that ends at `last` (null for the log's end), or null if the log is empty. */
 export function findTopLine(
-  order: LogOrder,
-  last: LinePlace | null,
+  order: LogSequence,
+  last: LogLinePosition | null,
   rows: number,
   heightOf: LineHeightGetter,
-): LinePlace | null {
+): LogLinePosition | null {
   const before = order.before(last, rows);
-  let top: LinePlace | null = null;
+  let top: LogLinePosition | null = null;
   let used = 0;
   for (const place of last === null ? before : [last, ...before]) {
     used += heightOf(place);
@@ -55,8 +60,8 @@ export function findTopLine(
 
 /** A line that is alone in the window counts as fully visible, even if it is cut off at the bottom. */
 export function isWholeIn(
-  places: readonly LinePlace[],
-  place: LinePlace,
+  places: readonly LogLinePosition[],
+  place: LogLinePosition,
   rows: number,
   heightOf: LineHeightGetter,
 ): boolean {
@@ -66,13 +71,13 @@ export function isWholeIn(
 }
 
 interface Position {
-  readonly top: LinePlace;
-  readonly cursor: LinePlace;
+  readonly top: LogLinePosition;
+  readonly cursor: LogLinePosition;
 }
 
 /** Scrolls as little as possible to make the cursor visible. */
 export function followCursor(
-  order: LogOrder,
+  order: LogSequence,
   { top, cursor }: Position,
   { rows, heightOf }: Pick<WindowSize, 'rows' | 'heightOf'>,
   isUpwards: boolean,
@@ -93,13 +98,13 @@ const maxFreeRowsAfterScroll = 8;
 export function createFollowWindow(archive: LogArchive) {
   let before: {
     readonly key: string;
-    readonly order: LogOrder;
-    readonly top: LinePlace;
+    readonly order: LogSequence;
+    readonly top: LogLinePosition;
     /** This is the last visible line. */
-    readonly last: LinePlace;
+    readonly last: LogLinePosition;
   } | null = null;
 
-  function turned(order: LogOrder, { rows, heightOf, key }: WindowSize, free: number): readonly LinePlace[] {
+  function turned(order: LogSequence, { rows, heightOf, key }: WindowSize, free: number): readonly LogLinePosition[] {
     const top = findTopLine(order, null, rows - free, heightOf);
     const { places: filled } = fillDown(order, top, rows, heightOf);
     const last = filled.at(-1);
@@ -107,7 +112,7 @@ export function createFollowWindow(archive: LogArchive) {
     return filled;
   }
 
-  function places(order: LogOrder, size: WindowSize): readonly LinePlace[] {
+  function places(order: LogSequence, size: WindowSize): readonly LogLinePosition[] {
     const { rows, heightOf, key } = size;
     const known = before?.key === key && before.order === order ? before : null;
     if (!known || !archive.rings.includes(known.top.ring)) return turned(order, size, 0);

@@ -1,9 +1,9 @@
-import { bytesText } from '../../domain/bytes.ts';
-import { type HealthReason, nodeAssessment } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { staticPods } from '../../domain/logs/source.ts';
-import { getNodeMeters, type Meters } from '../../domain/meters/meters.ts';
-import { isSilent, type NodeRecord } from '../../domain/node.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { staticPodNames } from '../../domain/logs/source.ts';
+import { type ClusterMeters, getNodeMeters } from '../../domain/meters/meters.ts';
+import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { andMore } from '../../domain/words.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
@@ -19,7 +19,7 @@ import { gaugeTones } from './row-line.ts';
 export interface CardInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
-  readonly meters: Meters;
+  readonly meters: ClusterMeters;
   readonly planned: PlannedOutage | null;
   /** The size excludes the margins and the title. */
   readonly columns: number;
@@ -42,7 +42,7 @@ function factsLine({ node, cells, columns }: CardInput): Line {
     ...known('kubelet ', cells.kubernetesVersion),
     ...known('', cells.kubernetes),
     ...known('up ', cells.uptime),
-    ...known('', lastValue(node.facts.version)?.architecture ?? unknownCell),
+    ...known('', getLastValue(node.facts.version)?.architecture ?? unknownCell),
     ...known('image ', cells.image),
   ];
   return toLine(joinToFit(parts, columns), 'dim');
@@ -72,7 +72,7 @@ function listGauges({ node, meters }: CardInput): readonly Gauge[] {
     value,
     tone: severity ? gaugeTones[severity] : 'plain',
   });
-  const size = disk?.totalBytes ? ` of ${bytesText(disk.totalBytes)}` : '';
+  const size = disk?.totalBytes ? ` of ${formatBytes(disk.totalBytes)}` : '';
   return [
     traffic &&
       gauge(
@@ -111,7 +111,7 @@ function podLines({ node, meters, columns }: CardInput): readonly Line[] {
     const pod = pods?.[at];
     if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blank;
     const cpu = pod.cpuPercent === null ? unknownCell : `${pod.cpuPercent.toFixed(1)} %`;
-    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
+    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, formatBytes(pod.memoryBytes))}`);
   });
   return [toLine(`${fitToWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }
@@ -146,14 +146,14 @@ function wrapParts(text: string, columns: number): readonly string[] {
 /** Talos names each unready static pod with its namespace and node, which would fill three lines. */
 function reasonText({ key, text }: HealthReason): string {
   if (key !== 'condition staticPods') return text;
-  const pods = text.split(', ').map((part) => staticPods.find((name) => part.includes(`/${name}-`)));
+  const pods = text.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
   return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
 }
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
   if (planned?.address === node.address) return [toLine(`${plannedGlyph} ${planned.words}`, 'accent')];
-  const verdict = nodeAssessment(node);
+  const verdict = assessNodeInDetail(node);
   const own = verdict.reasons.map(reasonText);
   const contact = contactText(node);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
@@ -170,7 +170,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
 
 function servicesLine({ node, planned, columns }: CardInput): Line {
   const label = span('services  ', 'dim');
-  const services = lastValue(node.facts.services);
+  const services = getLastValue(node.facts.services);
   const up = (services ?? []).filter((service) => getServiceStatus(service) === 'up');
   // The line above already gives the reason and the start time.
   if (contactText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
@@ -190,7 +190,7 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
 function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   const isRoomy = rows + 1 >= minRowsForBlankLines;
   const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
-  const hasPods = rows + 2 >= minCardRowsForPods && !isSilent(input.node);
+  const hasPods = rows + 2 >= minCardRowsForPods && !isUnresponsive(input.node);
   const below = isRoomy ? belowGraphs(input, hasPods) : [];
   const height = rows - above.length - 1 - below.length;
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...bothGraphs(input, height), ...below];
@@ -203,7 +203,7 @@ export function cardLines(input: CardInput): readonly Line[] {
   const bottom = [...problems, servicesLine(input)];
   const room = Math.max(0, rows - bottom.length);
   const top = input.hasStrip
-    ? [factsLine(input), ...belowGraphs(input, !isSilent(input.node))]
+    ? [factsLine(input), ...belowGraphs(input, !isUnresponsive(input.node))]
     : linesWithGraphs(input, room);
   return [...Array.from({ length: room }, (_, at) => top[at] ?? blank), ...bottom].slice(0, rows);
 }

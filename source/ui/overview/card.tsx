@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectEtcd, selectLate } from '../../state/selectors.ts';
@@ -26,7 +26,7 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const etcd = useCluster(selectEtcd);
   const late = useCluster(selectLate);
   const clock = useCluster((state) => state.clock);
-  const members = useCluster((state) => lastValue(state.etcdMembers));
+  const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
   const cells = node && nodeCells(node, { etcd, members, clock, late, configs: null });
   const lines =

@@ -1,7 +1,7 @@
 import { getHealthSeverity } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { type LogSource, serviceLog } from '../../domain/logs/source.ts';
-import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { cursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
@@ -21,18 +21,18 @@ function findWorstNode(shown: readonly NodeRecord[], selected: string | null): N
 
 /** Returns null if a broken service's log is already shown, or if the user has chosen or paused the log. */
 function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
-  const broken = (lastValue(node.facts.services) ?? []).filter(isBrokenService);
+  const broken = (getLastValue(node.facts.services) ?? []).filter(isBrokenService);
   const [first] = broken;
   if (!first || service !== null || log.picked || log.pause) return null;
   const isShown = shownLog?.address === node.address && broken.some(({ id }) => id === shownLog.name);
-  return isShown ? null : serviceLog(node.address, first.id);
+  return isShown ? null : serviceLogSource(node.address, first.id);
 }
 
 /** An unreachable control plane has no log to show, but a peer's etcd log records when it went down. */
 function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
-  const isMember = (one: NodeRecord): boolean => roleOfNode(one) === 'controlplane';
-  const other = nodes.find((one) => isMember(one) && !isSilent(one));
-  return isSilent(node) && isMember(node) && other ? serviceLog(other.address, 'etcd') : null;
+  const isMember = (one: NodeRecord): boolean => getNodeRole(one) === 'controlplane';
+  const other = nodes.find((one) => isMember(one) && !isUnresponsive(one));
+  return isUnresponsive(node) && isMember(node) && other ? serviceLogSource(other.address, 'etcd') : null;
 }
 
 /** Returns true if the user is working with the selected node or searching for a node. */

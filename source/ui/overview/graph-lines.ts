@@ -1,9 +1,9 @@
-import { gibibytesText } from '../../domain/bytes.ts';
-import { spanText } from '../../domain/duration.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { buildLargeLoadGraph, cpuFigure, type Meters } from '../../domain/meters/meters.ts';
-import { isSilent, type NodeRecord } from '../../domain/node.ts';
-import { memoryPercent } from '../../domain/steady.ts';
+import { formatGibibytes } from '../../domain/bytes.ts';
+import { formatTimeSpan } from '../../domain/duration.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { buildLargeLoadGraph, type ClusterMeters, getDisplayedCpu } from '../../domain/meters/meters.ts';
+import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { getMemoryPercent } from '../../domain/steady.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { percent, unknownCell } from '../format/cells.ts';
 import { graphRows, graphTop, meterBar } from '../format/graph.ts';
@@ -11,7 +11,7 @@ import { type Line, span } from '../text/lines.ts';
 
 interface GraphInput {
   readonly node: NodeRecord;
-  readonly meters: Meters;
+  readonly meters: ClusterMeters;
   readonly name: 'cpu' | 'memory';
   readonly width: number;
   /** The height excludes the label. */
@@ -33,14 +33,14 @@ function graphLabelLine(name: string, value: string, note: string, width: number
 
 function currentValue({ node, name }: GraphInput): { label: string; text: string; share: number | null } {
   if (name === 'cpu') {
-    const load = cpuFigure(node);
+    const load = getDisplayedCpu(node);
     const share = load?.percent ?? null;
     return { label: 'CPU', text: `${percent(share)}${load?.isRough ? ' since boot' : ''}`, share };
   }
-  const used = node.shown.memory ?? lastValue(node.facts.memory);
+  const used = node.shown.memory ?? getLastValue(node.facts.memory);
   if (!used) return { label: 'memory', text: unknownCell, share: null };
-  const text = `${gibibytesText(used.usedBytes).replace(' GiB', '')} of ${gibibytesText(used.totalBytes)}`;
-  return { label: 'memory', text, share: memoryPercent(used) };
+  const text = `${formatGibibytes(used.usedBytes).replace(' GiB', '')} of ${formatGibibytes(used.totalBytes)}`;
+  return { label: 'memory', text, share: getMemoryPercent(used) };
 }
 
 /** Returns a label with the current value, followed by the graph. Every line has the full width. */
@@ -49,13 +49,13 @@ export function graphLines(input: GraphInput): readonly Line[] {
   const { label, text, share } = currentValue(input);
   const { values, seconds } = buildLargeLoadGraph(meters, node.address, name, width);
   const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
-  if (!hasCurve && share !== null && !isSilent(node)) {
+  if (!hasCurve && share !== null && !isUnresponsive(node)) {
     const { filled, rest } = meterBar(share, width);
     const bar = [span(filled, name), span(rest, 'dim')];
     return [graphLabelLine(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
   }
   const top = name === 'cpu' ? graphTop(values) : 100;
-  const note = name === 'cpu' ? `0–${top} %` : `last ${spanText(seconds)}`;
+  const note = name === 'cpu' ? `0–${top} %` : `last ${formatTimeSpan(seconds)}`;
   return [
     graphLabelLine(label, text, note, width),
     ...graphRows(values, height, { top }).map((row) => [span(row, name)]),

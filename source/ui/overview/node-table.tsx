@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
-import type { WantedMeters } from '../../domain/meters/meters.ts';
+import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import { getCachedNodeInfo } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
@@ -111,7 +111,7 @@ function Status({ columns, notice, configs, place }: StatusProps): ReactElement 
 }
 
 /** Requests only the meter values that are on the screen. */
-function useWantedMeters(meters: PageSources['meters'], wanted: WantedMeters): void {
+function useWantedMeters(meters: PageSources['meters'], wanted: VisibleMeters): void {
   useEffect(() => meters.want(wanted));
   useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
 }

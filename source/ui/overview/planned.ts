@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
-import { actions } from '../../domain/run/kinds.ts';
-import type { Action } from '../../domain/run/types.ts';
+import { infoByAction } from '../../domain/run/kinds.ts';
+import type { RunAction } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../state/selectors.ts';
@@ -19,7 +19,7 @@ export interface PlannedOutage {
 /** This glyph replaces the node's health glyph. */
 export const plannedGlyph = '◆';
 
-const doings: Readonly<Partial<Record<Action, string>>> = {
+const doings: Readonly<Partial<Record<RunAction, string>>> = {
   upgrade: 'upgrading',
   shutdown: 'shutting down',
   rollback: 'rolling back',
@@ -32,7 +32,7 @@ export const selectPlannedOutage = memoizeSteady((view: RunView): PlannedOutage 
   if (state?.phase !== 'working') return null;
   const { plan, at, action } = state;
   const node = plan.nodes[at];
-  if (!node || !actions[action].takesDown) return null;
+  if (!node || !infoByAction[action].takesDown) return null;
   const doing = doings[action] ?? 'rebooting';
   const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
   return { address: node.address, doing, words: `${doing} ${node.name}${count}` };

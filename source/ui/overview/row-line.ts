@@ -1,8 +1,8 @@
-import { nodeAssessment } from '../../domain/health.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { buildLoadGraph, cpuFigure, getNodeMeters, type Meters } from '../../domain/meters/meters.ts';
-import { getCachedNodeInfo, isSilent, type NodeRecord } from '../../domain/node.ts';
-import { memoryPercent } from '../../domain/steady.ts';
+import { assessNodeInDetail } from '../../domain/health.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
+import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { getMemoryPercent } from '../../domain/steady.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
@@ -23,7 +23,7 @@ export interface RowInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
   readonly placed: readonly NodeColumn[];
-  readonly meters: Meters;
+  readonly meters: ClusterMeters;
   readonly planned: PlannedOutage | null;
 }
 
@@ -36,11 +36,11 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
     return cell(`${glyphs.healthy} as of ${cells.age} ago`, 'warning');
   }
-  const isCordoned = lastValue(node.facts.kubernetes)?.cordoned === true;
+  const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');
   }
-  const isShortened = displayWidth(cells.health) > width && nodeAssessment(node).reasons[0]?.key === 'kubernetes';
+  const isShortened = displayWidth(cells.health) > width && assessNodeInDetail(node).reasons[0]?.key === 'kubernetes';
   return cell(isShortened ? `${glyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 
@@ -53,14 +53,14 @@ const minSparkColumns = 3;
 
 /** The number comes first, so that it sits below its heading. */
 function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
-  const cpu = name === 'cpu' ? cpuFigure(node) : null;
+  const cpu = name === 'cpu' ? getDisplayedCpu(node) : null;
   const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
   const value = span(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
   if (width <= figureWidth) return [value];
   const { values } = buildLoadGraph(meters, node.address, name, width - figureWidth - 1, graphMinutes);
-  const memory = lastValue(node.facts.memory);
-  const share = name === 'cpu' ? cpu?.percent : memory && memoryPercent(memory);
-  if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isSilent(node)) {
+  const memory = getLastValue(node.facts.memory);
+  const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
+  if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isUnresponsive(node)) {
     const { filled, rest } = meterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
@@ -101,7 +101,7 @@ function buildCell(input: RowInput, { name, width, align }: NodeColumn, tone: To
 
 /** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
 export function rowLine(input: RowInput): Line {
-  const isOld = isSilent(input.node) || input.cells.age !== '';
+  const isOld = isUnresponsive(input.node) || input.cells.age !== '';
   const line: Span[] = [];
   for (const column of input.placed.slice(1)) {
     for (const [index, { text, tone }] of buildCell(input, column, isOld ? 'dim' : 'plain').entries()) {

@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useRef } from 'react';
-import { timeSince } from '../../domain/age.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { nodeName, type Service } from '../../domain/node.ts';
+import { formatTimeSince } from '../../domain/age.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { nodeName, type TalosService } from '../../domain/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { LineText, type PaneProps, Rule } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
@@ -16,8 +16,8 @@ const markWidth = 3;
 const gap = '  ';
 const maxNameWidth = 20;
 
-function serviceRows(services: readonly Service[], columns: number, clock: number): readonly Line[] {
-  const ages = services.map(({ changedAt }) => timeSince(changedAt, clock));
+function serviceRows(services: readonly TalosService[], columns: number, clock: number): readonly Line[] {
+  const ages = services.map(({ changedAt }) => formatTimeSince(changedAt, clock));
   const nameWidth = Math.min(maxNameWidth, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
   const stateWidth = Math.max(1, columns - markWidth - nameWidth - ageWidth - 2 * gap.length - 1);
@@ -43,7 +43,7 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
   const previousTop = useRef(0);
   if (!node) return <Rule title="services" columns={columns} focused={focused} />;
 
-  const services = orderServices(lastValue(node.facts.services) ?? []);
+  const services = orderServices(getLastValue(node.facts.services) ?? []);
   const notice = servicesNotice(node);
   const cursor = serviceIndex(services, chosen);
   const room = Math.max(1, rows - 1 - (notice === null ? 0 : 1));

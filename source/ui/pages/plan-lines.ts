@@ -1,9 +1,9 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
-import type { CheckStatus, PathStep, Plan, TalosStep, UpgradePath } from '../../domain/preflight/plan.ts';
+import type { CheckStatus, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
@@ -14,7 +14,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
   const about = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
   const isOpen = canOverride && !isOverridden && address !== null;
   const help = (isOpen && finding.fix) || remedy;
-  const override = `to override it, press ${userKey('override-blocker', '!')} on page 3 (preflight)`;
+  const override = `to override it, press ${actionKeyLabel('override-blocker', '!')} on page 3 (preflight)`;
   return [
     ...hanging(` ${statusGlyphs[status]} `, `${label}: ${about}${reason}`, columns, status),
     ...(help === null ? [] : hanging('   → ', help, columns)),
@@ -26,7 +26,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
  * Returns the node's own findings and the blockers that it shares with other nodes, blockers first. Shared warnings are
  * left out, because they would be the same on every node.
  */
-export function findingsAtNode({ checks }: Plan, address: string): readonly Finding[] {
+export function findingsAtNode({ checks }: UpgradePlan, address: string): readonly Finding[] {
   const isAbout = (one: Finding): boolean =>
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   const rank = ({ status }: Finding): number => Number(status !== 'blocked');
@@ -38,10 +38,10 @@ export function summarizeNodeFindings(findings: readonly Finding[]): Verdict {
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
   if (findings.length === 0) return { text: '', tone: 'plain' };
-  return { text: `${statusGlyphs.warning} ${counted(findings.length, 'warning')}`, tone: 'warning' };
+  return { text: `${statusGlyphs.warning} ${pluralize(findings.length, 'warning')}`, tone: 'warning' };
 }
 
-const whys: Readonly<Record<TalosStep['why'], string>> = {
+const whys: Readonly<Record<TalosUpgradeStep['why'], string>> = {
   'latest patch': 'latest patch of its minor, before the next one',
   'next minor': 'next minor',
   target: 'the target',
@@ -70,7 +70,7 @@ function short({ kind, to }: PathStep): string {
 }
 
 /** Formats the path with the planned step in brackets, e.g. "v1.6.4 → [v1.6.8] → v1.7.7". */
-export function upgradePathText({ steps, problems }: UpgradePath, planned: TalosStep | null): string {
+export function upgradePathText({ steps, problems }: UpgradePath, planned: TalosUpgradeStep | null): string {
   const [first] = steps;
   const refused = problems.find(({ status }) => status === 'blocked');
   if (!first) return refused ? `none: ${refused.reason}` : 'nothing to do';
@@ -80,12 +80,12 @@ export function upgradePathText({ steps, problems }: UpgradePath, planned: Talos
   return [from, ...stops].join(' → ');
 }
 
-function isPlanned(step: PathStep, planned: TalosStep | null): boolean {
+function isPlanned(step: PathStep, planned: TalosUpgradeStep | null): boolean {
   return step.kind === 'talos' && planned !== null && step.to === planned.to && step.from === planned.from;
 }
 
 /** Shows the path and its planned step, or just the step if the path has no others. */
-export function stepLines(path: UpgradePath, planned: TalosStep | null, columns: number): readonly Line[] {
+export function stepLines(path: UpgradePath, planned: TalosUpgradeStep | null, columns: number): readonly Line[] {
   const { steps } = path;
   const [first] = steps;
   if (planned && steps.length === 1) return labelled('upgrade', stepText(planned, true), columns, 'bold');
@@ -94,7 +94,7 @@ export function stepLines(path: UpgradePath, planned: TalosStep | null, columns:
   if (planned === null) return [...whole, ...labelled('first', stepText(first), columns, 'warning')];
   const number = steps.findIndex((step) => isPlanned(step, planned)) + 1;
   const later = steps.length - number;
-  const rest = later > 0 ? `; ${counted(later, 'step')} after it` : '';
+  const rest = later > 0 ? `; ${pluralize(later, 'step')} after it` : '';
   const text = `${stepText(planned)} (${number} of ${steps.length}${rest})`;
   return [...whole, ...labelled('this step', text, columns, 'bold')];
 }
@@ -104,7 +104,7 @@ interface Verdict {
   readonly tone: Tone;
 }
 
-type AnyPlan = Plan | PowerPlan;
+type AnyPlan = UpgradePlan | PowerPlan;
 
 function countChecks({ checks }: AnyPlan, status: CheckStatus): number {
   return checks.filter((check) => check.status === status).length;
@@ -132,13 +132,13 @@ export function countsText(plan: AnyPlan): string {
 }
 
 /** Returns e.g. "step 1 of 10", or null if the path has no other steps. */
-function numberText({ path }: Plan): string | null {
+function numberText({ path }: UpgradePlan): string | null {
   return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
 }
 
 const readyGlyph = statusGlyphs.passed;
 
-export function findVerdictBlocker(verdict: Plan['verdict']): string | null {
+export function findVerdictBlocker(verdict: UpgradePlan['verdict']): string | null {
   if (verdict === 'blocked') return 'a check blocks it';
   if (verdict === 'reading') return 'still reading the cluster';
   return verdict === 'ready' ? null : 'there is nothing to do';
@@ -148,7 +148,7 @@ function readyText(plan: AnyPlan): string {
   if (!('path' in plan)) return 'ready';
   const { step, nodes } = plan;
   if (isDowngrade(step)) {
-    return `ready to downgrade ${counted(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
+    return `ready to downgrade ${pluralize(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
   }
   const number = numberText(plan);
   return number === null ? 'ready' : `ready for ${number}`;
@@ -170,7 +170,7 @@ export function planVerdict(plan: AnyPlan): Verdict {
   if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };
   if (plan.verdict !== 'blocked') {
     const left = 'path' in plan ? plan.path.steps.length - 1 : 0;
-    const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${counted(left, 'step')}` : '';
+    const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${pluralize(left, 'step')}` : '';
     return { text: `${text}: ${countsText(plan)}${again}`, tone };
   }
   const blocked = plan.checks.filter(({ status }) => status === 'blocked').map(({ title }) => title);

@@ -1,12 +1,12 @@
 import { getCurrentStep } from '../../domain/run/turn.ts';
-import type { Choice, RunNode, RunState } from '../../domain/run/types.ts';
+import type { RunPlanNode, RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import type { ConfirmQuestion } from './confirm-field.ts';
 
 /** These choices need a typed confirmation. */
-export type TypedChoice = Extract<Choice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
+export type TypedChoice = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
 
 type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
 
@@ -25,7 +25,7 @@ const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunSta
 export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
   choiceQuestions[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
-export const choiceKeys: Readonly<Record<Choice, string>> = {
+export const choiceKeys: Readonly<Record<RunUserChoice, string>> = {
   retry: 'r',
   watch: 'w',
   'stop waiting': 'W',
@@ -44,7 +44,7 @@ export const choiceKeys: Readonly<Record<Choice, string>> = {
 export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(choiceQuestions, choice);
 
 /** Users refer to the choice by this name when they assign custom keys. */
-export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
+export const choiceName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;
 
 export const minWidthForBothLogs = 160;
 
@@ -61,7 +61,7 @@ export function getRunProgress(view: RunView): RunProgress | null {
 export const isRunThere = ({ kind }: RunView): boolean => kind === 'ours' || kind === 'theirs';
 
 /** Returns undefined once all nodes are done. */
-export function nodeAtTurn(view: RunView): RunNode | undefined {
+export function nodeAtTurn(view: RunView): RunPlanNode | undefined {
   const run = getRunProgress(view);
   return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
 }

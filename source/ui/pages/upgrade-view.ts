@@ -1,6 +1,6 @@
-import { userKey } from '../../domain/own-keys.ts';
-import type { Choices, Plan } from '../../domain/preflight/plan.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isWizardPage, type PageName, type WizardPage } from '../core/page-names.ts';
 import { initialPageView, type UpgradeView } from '../core/page-states.ts';
@@ -18,7 +18,7 @@ export function changeUpgrade(screen: Screen, change: Partial<UpgradeView>): voi
   screen.view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, ...change } }));
 }
 
-export function changeChoices(screen: Screen, change: Partial<Choices>): void {
+export function changeChoices(screen: Screen, change: Partial<UpgradeChoices>): void {
   changeUpgrade(screen, { choices: { ...getUpgradeView(screen).choices, ...change } });
 }
 
@@ -42,10 +42,10 @@ export const readOnly = (screen: Screen): string | null =>
 
 interface Made {
   readonly cluster: ClusterState;
-  readonly survey: Survey;
-  readonly choices: Choices;
+  readonly survey: PlanSurvey;
+  readonly choices: UpgradeChoices;
   readonly unknownNodes: UpgradeView['unknownNodes'];
-  readonly plan: Plan;
+  readonly plan: UpgradePlan;
 }
 
 /**
@@ -55,7 +55,7 @@ interface Made {
 export function createPlanReader(
   cluster: ClusterSource,
   upgrade: UpgradeSource,
-): (view: Pick<UpgradeView, 'choices' | 'unknownNodes'>) => Plan {
+): (view: Pick<UpgradeView, 'choices' | 'unknownNodes'>) => UpgradePlan {
   let last: Made | null = null;
   return ({ choices, unknownNodes }) => {
     const now = { cluster: cluster.getState(), survey: upgrade.survey.getState(), choices, unknownNodes };
@@ -83,7 +83,7 @@ export function findRunStartBlocker(screen: Screen): string | null {
   if (view.kind === 'ours') {
     return isOwnRunInProgress(view)
       ? 'a run is already in progress; press 5 to see it'
-      : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
+      : `a run has ended; press 5, then ${actionKeyLabel('new-plan', 'n')} to close it`;
   }
   return getUpgradeView(screen).unknownNodes?.reason ?? findVerdictBlocker(screen.plan().verdict);
 }

@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { catalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
@@ -115,7 +115,7 @@ export const isAction = ({ focus, footer, keys }: Binding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
 /** If the user has reassigned the key, returns the key of the action list, which also offers the action. */
-const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : userKey('actions', 'a'));
+const keyFor = ({ keys: [key] }: Binding): string => (key ? formatKey(key) : actionKeyLabel('actions', 'a'));
 
 const getKeyLocation = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
 
@@ -150,7 +150,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
       entries.set(binding, {
         binding,
         id: `${place} ${binding.keys[0] ?? binding.name}`,
-        keys: binding.keys.slice(0, 1).map(keyLabel).join(''),
+        keys: binding.keys.slice(0, 1).map(formatKey).join(''),
         description: binding.description,
         names: namesOfBinding(binding),
         context: commands.get(binding) ?? '',
@@ -177,7 +177,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
   if (!place || !route || !opener) return null;
   const isSameNode = [place, below].every((one) => tabPages.some((page) => page === one));
   const tab = isSameNode ? tabOfPage(place as PageName) : null;
-  const keys = [...opener.keys.slice(0, 1).map(keyLabel), route.label].filter(Boolean).join(' then ');
+  const keys = [...opener.keys.slice(0, 1).map(formatKey), route.label].filter(Boolean).join(' then ');
   return {
     binding,
     id: `${place} ${binding.keys[0] ?? binding.name}`,

@@ -1,5 +1,5 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
@@ -20,7 +20,7 @@ function otherRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
   if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.words;
-  return isOwnRunInProgress(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
+  return isOwnRunInProgress(view) ? `a run is in progress; press ${actionKeyLabel('upgrade', 'u')} to see it` : null;
 }
 
 export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | null {
@@ -69,7 +69,7 @@ export function refreshPower(screen: Screen): void {
 }
 
 export function findPowerOptionBlocker(screen: Screen): string | null {
-  if (pageView(screen, 'power').isWhole) return `press ${userKey('details', 'd')} first to go back to the list`;
+  if (pageView(screen, 'power').isWhole) return `press ${actionKeyLabel('details', 'd')} first to go back to the list`;
   return findChoiceBlocker(currentOption(screen));
 }
 
@@ -123,7 +123,7 @@ export function beginPower(screen: Screen): void {
   if (!now) return;
   const problem = screen.sources.power.begin(now.request);
   if (problem !== null) {
-    screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
+    screen.showNote(`${actionKeyLabel('start-run', 'R')}: ${problem}`);
     return;
   }
   showRun(screen);

@@ -1,6 +1,6 @@
-import { trialText } from '../../domain/duration.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { type ApplyTask, type PowerTask, type Reset, wipesEphemeral } from '../../domain/power/types.ts';
+import { formatTrialDuration } from '../../domain/duration.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { type ApplyTask, isEphemeralWiped, type PowerTask, type ResetTask } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { buildChoiceRow, type ChoiceRow } from '../pages/choice-rows.ts';
 import type { Abilities } from './plan.ts';
@@ -66,9 +66,9 @@ const shutdownOption = (task: Task<'shutdown'>) =>
   ]);
 
 const deadMember = (): string =>
-  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${userKey('etcd', 'e')}).`;
+  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${actionKeyLabel('etcd', 'e')}).`;
 
-function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
+function gracefulOption(task: ResetTask, { hasControlPlane }: Abilities) {
   const help = hasControlPlane
     ? 'If you reset one of three control planes, two are left, and etcd stops if either fails.'
     : '';
@@ -85,7 +85,7 @@ function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
       value: 'no',
       short: hasControlPlane ? 'stays in the etcd member list' : 'not drained',
       means: `It is neither cordoned nor drained. Its pods stop with it.${
-        hasControlPlane && wipesEphemeral(task) ? `\n${deadMember()}` : ''
+        hasControlPlane && isEphemeralWiped(task) ? `\n${deadMember()}` : ''
       }`,
       change: { graceful: false },
     },
@@ -93,10 +93,10 @@ function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
 }
 
 /**
- * Talos rejects the user-disks mode together with partitions. See `Reset` in
+ * Talos rejects the user-disks mode together with partitions. See `ResetTask` in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
  */
-const modeOption = (task: Reset) =>
+const modeOption = (task: ResetTask) =>
   buildChoiceRow(task, { key: 'wipeMode', label: 'wipes' }, [
     {
       value: 'all',
@@ -120,7 +120,7 @@ const modeOption = (task: Reset) =>
     },
   ]);
 
-function partitionsOption(task: Reset) {
+function partitionsOption(task: ResetTask) {
   const isOut = task.wipeMode === 'user-disks';
   const blocker = isOut ? 'only user disks are wiped' : null;
   return buildChoiceRow(task, { key: 'labels', label: 'system disk' }, [
@@ -157,7 +157,7 @@ function partitionsOption(task: Reset) {
 const device = /^\/dev\/[A-Za-z0-9._:@+-]+(?:\/[A-Za-z0-9._:@+-]+)*$/;
 const disksIn = (text: string): readonly string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))];
 
-function disksOption(task: Reset): PowerOption {
+function disksOption(task: ResetTask): PowerOption {
   const isOut = task.wipeMode === 'system-disk';
   return {
     key: 'userDisks',
@@ -181,7 +181,7 @@ function disksOption(task: Reset): PowerOption {
   };
 }
 
-const resetOptions = (task: Reset, abilities: Abilities): readonly PowerOption[] => [
+const resetOptions = (task: ResetTask, abilities: Abilities): readonly PowerOption[] => [
   gracefulOption(task, abilities),
   buildChoiceRow(task, { key: 'reboot', label: 'afterwards', help: 'talosctl powers off by default.' }, [
     {
@@ -250,7 +250,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
     task,
     { key: 'trial', label: 'trial', help },
     [60, 120, 300, 600].map((seconds) => ({
-      value: trialText(seconds),
+      value: formatTrialDuration(seconds),
       change: { trial: seconds },
     })),
   );

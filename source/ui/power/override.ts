@@ -1,6 +1,6 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
-import { nextBlockers } from '../../domain/preflight/finding.ts';
+import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { PageField } from '../core/page-states.ts';
 import { nameOfCluster, type Screen } from '../core/screen.ts';
@@ -11,7 +11,7 @@ import { powerNow } from './plan.ts';
 /** The user must type this text to override a loss of etcd quorum. */
 const breakQuorum = 'break quorum';
 
-const overridableFindings = ({ findings }: PowerCheck): readonly Finding[] => nextBlockers(findings);
+const overridableFindings = ({ findings }: PowerCheck): readonly Finding[] => pickNextBlockerPerNode(findings);
 
 /** Returns the node's name, or its address if another node in the plan has the same name. */
 function ownName(screen: Screen, address: string): string {
@@ -31,7 +31,7 @@ function getPowerOverrideWord(screen: Screen, check: PowerCheck, { address }: Fi
 /** Returns null if the finding cannot be overridden or has been already. */
 export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!overridableFindings(check).includes(finding)) return null;
-  return `to override it, press ${userKey('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
+  return `to override it, press ${actionKeyLabel('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
 }
 
 export function listPowerOverrideWords(screen: Screen, check: PowerCheck): readonly string[] {
@@ -53,7 +53,7 @@ const chosen = (screen: Screen): readonly PowerOverride[] => screen.view.getStat
 
 export function findPowerOverrideBlocker(screen: Screen): string | null {
   const check = checkAtCursor(screen);
-  if (!check) return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
+  if (!check) return `no check selected; press ${actionKeyLabel('next-finding', 'n')} for the next blocker or warning`;
   return overridableFindings(check).length > 0 ? null : 'this check cannot be overridden';
 }
 

@@ -1,10 +1,10 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import { isOnlyControlPlane, nobodyToUncordon } from '../../domain/power/going-down.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import { programFor } from '../../domain/preflight/planned-commands.ts';
-import type { Finding, Survey } from '../../domain/preflight/survey.ts';
+import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
+import type { Finding, PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
@@ -32,8 +32,8 @@ function isBefore(version: string | null, minor: string): boolean {
 /** Returns the version of the talosctl that is used for this node, or null if it is unknown. */
 function talosctlFor(screen: Screen, node: NodeRecord): string | null {
   const { programs } = screen.upgrade.survey.getState().cluster;
-  const version = lastValue(node.facts.version)?.talosVersion ?? null;
-  return lastValue(programFor(version, programs).version);
+  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+  return getLastValue(chooseTalosctl(version, programs).version);
 }
 
 function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
@@ -47,7 +47,7 @@ function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
   if (isUnknown && nodes.length > 0) return 'none of the nodes is in Kubernetes';
   const state = screen.cluster();
   const all = { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) };
-  return nodes.length === 1 && nodes.every((node) => isOnlyControlPlane(node, all)) ? nobodyToUncordon : null;
+  return nodes.length === 1 && nodes.every((node) => isOnlyControlPlane(node, all)) ? cannotUncordonMessage : null;
 }
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
@@ -55,7 +55,7 @@ function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
   const program = nodes.map((node) => talosctlFor(screen, node)).find((one) => isBefore(one, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
   const system = nodes
-    .map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null)
+    .map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null)
     .find((one) => isBefore(one, force));
   return system == null ? null : `Talos ${system} does not support it, ${force} does`;
 }
@@ -66,7 +66,7 @@ function getPowerCapabilities(screen: Screen, addresses: readonly string[]): Abi
   return {
     drainBlocker: findDrainBlocker(screen, nodes),
     forceBlocker: findForceBlocker(screen, nodes),
-    hasControlPlane: nodes.some((node) => roleOfNode(node) !== 'worker'),
+    hasControlPlane: nodes.some((node) => getNodeRole(node) !== 'worker'),
   };
 }
 
@@ -77,7 +77,7 @@ export interface PowerNow {
 }
 
 interface Made {
-  readonly from: readonly [ClusterState, Survey, RunView, PowerView];
+  readonly from: readonly [ClusterState, PlanSurvey, RunView, PowerView];
   readonly now: PowerNow;
 }
 

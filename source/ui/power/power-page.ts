@@ -1,7 +1,7 @@
-import { userKey } from '../../domain/own-keys.ts';
-import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetails } from '../pages/choice-rows.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
@@ -59,14 +59,14 @@ function checkLines(screen: Screen, check: PowerCheck, columns: number): readonl
   ];
 }
 
-const confirmationHints: Readonly<Record<PowerNode['confirmation'], string>> = {
+const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>> = {
   y: 'type y',
   name: 'type the node’s name',
   cluster: 'type the cluster’s name, because this destroys the cluster',
 };
 
 /** If the node has no description yet, its new configuration is still being generated. */
-const explainMissingCommand = ({ does }: PowerNode): string =>
+const explainMissingCommand = ({ does }: PowerNodePlan): string =>
   does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
 /** Only the first sentence gets the label. */
@@ -74,7 +74,7 @@ function listedBelow(label: string, sentences: readonly string[], columns: numbe
   return sentences.flatMap((sentence, index) => labelled(index === 0 ? label : '', sentence, columns));
 }
 
-function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNode, columns: number): readonly Line[] {
+function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
   const { address, command, does, meanwhile, place, confirmation } = node;
   return [
     ...findingsAbout(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
@@ -131,7 +131,7 @@ function verdictLine({ plan }: PowerNow): Line {
       const ready = span(`${statusGlyphs.passed} ready${note}`, 'passed');
       const warnings = plan.checks.flatMap(({ findings }) => findings).length - passed;
       if (warnings === 0) return [ready];
-      return [ready, span(`  ${statusGlyphs.warning} ${counted(warnings, 'warning')}`, 'warning')];
+      return [ready, span(`  ${statusGlyphs.warning} ${pluralize(warnings, 'warning')}`, 'warning')];
     }
     case 'reading':
       return [span(`${statusGlyphs.reading} reading`, 'reading')];
@@ -151,19 +151,19 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   const isApply = request.task.kind === 'apply';
   if (startBlocker === null) {
     const which = plan.nodes.length === 1 ? 'the' : 'each';
-    return `${userKey('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
+    return `${actionKeyLabel('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
   }
   const target = targetOfUpgrade(screen);
   if (plan.nodes.length === 0 && target) {
-    return `${userKey('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
+    return `${actionKeyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
   if (plan.verdict === 'nothing to do') return null;
   // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return startBlocker;
   const overrideSuffix =
-    listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
-  return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${overrideSuffix}`;
+    listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${actionKeyLabel('override', 'o')} overrides it` : '';
+  return `blocked by the check "${blocker.title}"; ${actionKeyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
 }
 
 /** Explains why no node gets a new configuration. */
@@ -178,7 +178,7 @@ function headerLines(screen: Screen, now: PowerNow, columns: number): readonly L
   const [only] = addresses.length === 1 ? addresses : [];
   const heading = only
     ? `${powerTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
-    : [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
+    : [powerTitle(task), clusterTitle(screen), pluralize(addresses.length, 'node')].join(' · ');
   const next = nextText(screen, now);
   return [
     [span(` ${heading} · `, 'bold'), ...verdictLine(now)],

@@ -1,4 +1,4 @@
-import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
+import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import { memoize } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -14,7 +14,7 @@ import { explainPowerTask } from './tasks.ts';
 export type PowerRow = { readonly key: string; readonly line: Line } & (
   | { readonly kind: 'story' }
   | { readonly kind: 'option'; readonly option: PowerOption }
-  | { readonly kind: 'node'; readonly node: PowerNode }
+  | { readonly kind: 'node'; readonly node: PowerNodePlan }
   | { readonly kind: 'check'; readonly check: PowerCheck }
   | { readonly kind: 'folded'; readonly checks: readonly PowerCheck[] }
   | { readonly kind: 'afterwards'; readonly sentence: string }
@@ -54,7 +54,7 @@ function findingCountLine(plan: PowerPlan, address: string): Line {
 const inOneLine = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
-function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNode): string {
+function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNodePlan): string {
   if (does.length > 0) return inOneLine(does);
   const isBlocked = findingsAbout(plan, address).some(({ status }) => status === 'blocked');
   return isBlocked ? '' : `${statusGlyphs.reading} reading`;

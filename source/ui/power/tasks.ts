@@ -1,14 +1,14 @@
-import { trialText } from '../../domain/duration.ts';
+import { formatTrialDuration } from '../../domain/duration.ts';
 import {
   type ApplyTask,
-  comesBack,
+  isEphemeralWiped,
+  isRejoiningAfterReset,
+  isStateWiped,
+  isSystemDiskWiped,
   type PowerTask,
-  type Reset,
-  wipesEphemeral,
-  wipesState,
-  wipesTalos,
+  type ResetTask,
 } from '../../domain/power/types.ts';
-import { wipedText } from '../../domain/power/wiped.ts';
+import { describeWipeTargets } from '../../domain/power/wiped.ts';
 import type { Abilities } from './plan.ts';
 
 export type PowerKind = PowerTask['kind'];
@@ -51,38 +51,38 @@ interface Story {
   readonly isIrreversible: boolean;
 }
 
-function leftover(task: Reset, { hasControlPlane }: Abilities): string {
+function leftover(task: ResetTask, { hasControlPlane }: Abilities): string {
   if (task.wipeMode === 'user-disks') return 'The system disk is not wiped.';
   const copy = hasControlPlane ? ['its copy of etcd'] : [];
-  if (wipesTalos(task)) {
+  if (isSystemDiskWiped(task)) {
     const gone = ['Talos', 'its configuration', ...copy].join(', ');
     return `${gone} and its pods’ data are wiped. The machine needs a new installation.`;
   }
   const data = [...copy, 'its pods’ data'].join(', ');
-  return wipesState(task)
+  return isStateWiped(task)
     ? `Talos stays. Wiped: its configuration, ${data}.`
     : `Talos and its configuration stay. Wiped: ${data}.`;
 }
 
-function end(task: Reset): string {
+function end(task: ResetTask): string {
   if (!task.reboot) return 'Then it powers off. It cannot be started from here.';
-  if (comesBack(task)) return 'Then it reboots and rejoins the cluster.';
-  return wipesTalos(task)
+  if (isRejoiningAfterReset(task)) return 'Then it reboots and rejoins the cluster.';
+  return isSystemDiskWiped(task)
     ? 'Then it reboots from whatever else it finds: the network, boot media, or nothing.'
     : 'Then it reboots into maintenance mode and waits for a configuration.';
 }
 
 /** If a node's etcd data is kept, its member returns with the machine. */
-function etcdSentences(task: Reset): readonly string[] {
+function etcdSentences(task: ResetTask): readonly string[] {
   if (task.graceful) {
     return ['A control plane leaves etcd first. Select a node to see what remains of etcd.'];
   }
-  if (!wipesEphemeral(task)) return [];
+  if (!isEphemeralWiped(task)) return [];
   return ['A control plane’s etcd member stays in the list, dead. Remove it from another control plane.'];
 }
 
-function resetStory(task: Reset, abilities: Abilities): Story {
-  const what = wipedText(task);
+function resetStory(task: ResetTask, abilities: Abilities): Story {
+  const what = describeWipeTargets(task);
   return {
     short: `wipes ${what}; cannot be undone`,
     isIrreversible: true,
@@ -91,7 +91,7 @@ function resetStory(task: Reset, abilities: Abilities): Story {
       leftover(task, abilities),
       end(task),
       ...(abilities.hasControlPlane ? etcdSentences(task) : []),
-      ...(wipesState(task) ? ['The Node object stays in Kubernetes until it is deleted.'] : []),
+      ...(isStateWiped(task) ? ['The Node object stays in Kubernetes until it is deleted.'] : []),
       'talosctl does not ask, and powers off unless you add --reboot. Here you confirm each node by typing its name.',
     ],
   };
@@ -117,7 +117,7 @@ function applyStory({ trial, source }: ApplyTask): Story {
     short: `applies ${what}, on trial if possible`,
     isIrreversible: false,
     sentences: [
-      `Applies ${what}. Changes that take effect immediately are on trial first, for ${trialText(trial)}.`,
+      `Applies ${what}. Changes that take effect immediately are on trial first, for ${formatTrialDuration(trial)}.`,
       'During the trial you see what has changed on the node, and keep it or let it revert. If you do not answer, it reverts, even if the node is unreachable.',
       'Changes that need a reboot are staged. The reboot is a separate step, which you confirm.',
     ],

@@ -1,7 +1,12 @@
-import { guardOfTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
-import { keyOfTask, type RecoveryRequest, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
+import { guardedCommandByTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
+import {
+  getRecoveryKeyLabel,
+  type RecoveryRequest,
+  type RecoverySession,
+  recoveryNounByTask,
+} from '../../domain/recovery/session.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { readSnapshotName } from '../../domain/snapshot-names.ts';
+import { parseSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -52,15 +57,15 @@ export function planTask(
 ): string | (() => void) {
   if (getRecoverySession(screen)?.request.task === task) return () => openPage(screen, 'recovery');
   const other = openSession(screen)?.request.task;
-  if (other) return `the ${recoveryNouns[other]} is in progress; press ${keyOfTask(other)} to see it`;
-  return findPermissionBlocker(screen.cluster(), guardOfTask[task]) ?? start();
+  if (other) return `the ${recoveryNounByTask[other]} is in progress; press ${getRecoveryKeyLabel(other)} to see it`;
+  return findPermissionBlocker(screen.cluster(), guardedCommandByTask[task]) ?? start();
 }
 
 function firstDraft({ sources: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
   if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
   // The snapshot that an interrupted restore saved before wiping is not the one that it was restoring.
-  const isOfRestore = readSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
+  const isOfRestore = parseSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
   return { task, path: isOfRestore ? '' : newest, ageIdentity: null };
 }
 
@@ -81,11 +86,13 @@ export function leaveRecovery(screen: Screen): void {
   if (session) {
     const { task } = session.request;
     if (session.isHalfDone || (task === 'backup' && session.question === null)) {
-      screen.showNote(`the ${recoveryNouns[task]} is not finished; press ${keyOfTask(task)} to return to it`);
+      screen.showNote(
+        `the ${recoveryNounByTask[task]} is not finished; press ${getRecoveryKeyLabel(task)} to return to it`,
+      );
       return;
     }
     stopRecovery(screen);
-    screen.showNote(`${recoveryNouns[task]} canceled; this attempt changed nothing`);
+    screen.showNote(`${recoveryNounByTask[task]} canceled; this attempt changed nothing`);
   }
   screen.sources.recovery.dismiss();
 }

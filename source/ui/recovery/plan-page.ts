@@ -1,6 +1,6 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
-import { recoveryCommand } from '../../domain/recovery/session.ts';
+import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
@@ -118,11 +118,11 @@ function content(screen: Screen, columns: number): PageContent {
   const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), draftRowAt(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
   const { title, start, notes } = plans[draft.task];
-  const idle = draft.path ? `${userKey('continue', 'c')} to start` : '↵ to choose a snapshot';
+  const idle = draft.path ? `${actionKeyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';
   const next = pageView(screen, 'recovery-plan').field ? '↵ to accept, or Esc to cancel' : idle;
   const steps = [
     { title: 'The plan', notes, commands: [] },
-    { title: 'Equivalent command', commands: [sanitizeLine(recoveryCommand(draft))] },
+    { title: 'Equivalent command', commands: [sanitizeLine(formatRecoveryCommand(draft))] },
   ];
   return {
     head: [toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],

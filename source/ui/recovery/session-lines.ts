@@ -1,7 +1,7 @@
 import type { MessageLine } from '../../domain/lines.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
-import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
+import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
@@ -54,7 +54,7 @@ function endedLines(
   const { request, notes, answered, isHalfDone } = session;
   const [first, ...rest] = lines;
   const hasVerdict = kind !== 'stopped' && typeof first === 'string';
-  const stopped = `The ${recoveryNouns[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
+  const stopped = `The ${recoveryNounByTask[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
   const headline = hasVerdict ? sanitizeLine(first) : stopped;
   const isComplete = kind === 'complete';
   const next = [
@@ -62,11 +62,11 @@ function endedLines(
       ? []
       : [
           {
-            key: userKey('retry', 'r'),
+            key: actionKeyLabel('retry', 'r'),
             does: `start again${isHalfDone ? '; what is done is not repeated' : ''}`,
           },
         ]),
-    ...(notes.length === 0 ? [] : [{ key: userKey('details', 'd'), does: 'show all messages' }]),
+    ...(notes.length === 0 ? [] : [{ key: actionKeyLabel('details', 'd'), does: 'show all messages' }]),
   ];
   // After a stop, the last notes give the reasons. Otherwise, only the warnings are repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');

@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
 import type { PageField } from '../core/page-states.ts';
@@ -47,7 +47,7 @@ function content(screen: Screen, columns: number): PageContent {
   if (pageView(screen, 'recovery').isWhole) {
     return {
       ...empty,
-      title: `history · ${userKey('details', 'd')}: back`,
+      title: `history · ${actionKeyLabel('details', 'd')}: back`,
       details: historyLines(session, columns),
     };
   }

@@ -1,9 +1,9 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
-import type { Choice, Phase } from '../../domain/run/types.ts';
+import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { getRunConfirmationText } from '../../domain/run/words.ts';
 import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
 import type { RunPageView } from '../core/page-states.ts';
@@ -24,13 +24,13 @@ const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getSta
 export function startPlannedRun(screen: Screen): void {
   const problem = screen.upgrade.run.begin(getUpgradeView(screen).choices);
   if (problem === null) goToPage(screen, 'run');
-  else screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
+  else screen.showNote(`${actionKeyLabel('start-run', 'R')}: ${problem}`);
 }
 
 export function findRunControlBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
-  if (view.kind === 'none') return `no run yet; press ${userKey('start-run', 'R')} on page 4 to start one`;
+  if (view.kind === 'none') return `no run yet; press ${actionKeyLabel('start-run', 'R')} on page 4 to start one`;
   if (view.kind !== 'ours') return view.words;
   if (view.run.state.phase === 'ended') return 'the run has ended';
   const isReadOnly = readOnly(screen);
@@ -38,7 +38,7 @@ export function findRunControlBlocker(screen: Screen): string | null {
   return view.run.trouble === null ? null : `the run cannot be recorded: ${view.run.trouble}`;
 }
 
-const noQuestion: Readonly<Record<Phase, string>> = {
+const noQuestion: Readonly<Record<RunPhase, string>> = {
   preparing: 'nothing to confirm yet; snapshot and images come first',
   checking: 'nothing to confirm yet; still checking',
   confirming: 'the question is not shown yet',
@@ -79,7 +79,7 @@ export function getNodeConfirmPrompt(screen: Screen): ConfirmQuestion | null {
   return state && getRunConfirmationText(state);
 }
 
-const notOffered: Readonly<Record<Choice, string>> = {
+const notOffered: Readonly<Record<RunUserChoice, string>> = {
   retry: 'no failed node can be retried',
   watch: 'no failed node to check',
   'stop waiting': 'not waiting for a node whose talosctl has exited',
@@ -94,14 +94,14 @@ const notOffered: Readonly<Record<Choice, string>> = {
   abort: 'nothing to abort',
 };
 
-export function findRunChoiceBlocker(screen: Screen, choice: Choice): string | null {
+export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): string | null {
   const blocker = findRunControlBlocker(screen);
   const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
   return listAvailableChoices(state).includes(choice) ? null : notOffered[choice];
 }
 
-export function choose(screen: Screen, choice: Choice): void {
+export function choose(screen: Screen, choice: RunUserChoice): void {
   changeRun(screen, { isNewsRead: true });
   screen.upgrade.run.choose(choice);
 }
@@ -184,7 +184,7 @@ function stillCordoned(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   return screen.upgrade.survey.getState().ownCordons.filter((address) => {
     const node = byId[address];
-    return node !== undefined && lastValue(node.facts.kubernetes)?.cordoned === true;
+    return node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
   });
 }
 

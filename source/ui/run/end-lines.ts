@@ -1,9 +1,9 @@
-import { durationText } from '../../domain/duration.ts';
-import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
-import { hasSucceeded, isComplete, upgradeIn } from '../../domain/run/turn.ts';
+import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/turn.ts';
 import { describeRunPhase } from '../../domain/run/words.ts';
-import { counted, formatShortList } from '../../domain/words.ts';
+import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
@@ -19,31 +19,35 @@ import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 export function outdatedFolder(screen: Screen): string | null {
   const state = getRunProgress(screen.upgrade.run.getState())?.state;
   const { folder } = screen.sources.drift.getState();
-  if (!state || !isComplete(state) || folder.kind !== 'read') return null;
-  return state.plan.step !== null || upgradeIn(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
+  if (!state || !isRunComplete(state) || folder.kind !== 'read') return null;
+  return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
 }
 
 function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['next'] {
   const folder = outdatedFolder(screen);
-  const isOnPath = isComplete(state) && describeNextUpgradeStep(state) !== null;
-  const isKubernetes = upgradeIn(state.plan.task) !== null;
-  const isUnfinished = !isComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
+  const isOnPath = isRunComplete(state) && describeNextUpgradeStep(state) !== null;
+  const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
+  const isUnfinished = !isRunComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
   const canPlan = findDismissBlocker(screen) === null;
   const steps = [
-    [findRunUncordonBlocker(screen) === null, userKey('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
     [
-      canPlan && isKubernetes && isComplete(state),
-      userKey('manifests', 'm'),
+      findRunUncordonBlocker(screen) === null,
+      actionKeyLabel('uncordon', 'U'),
+      'uncordon the nodes that a run left cordoned',
+    ],
+    [
+      canPlan && isKubernetes && isRunComplete(state),
+      actionKeyLabel('manifests', 'm'),
       'update the manifests of kube-proxy, CoreDNS and the network',
     ],
-    [canPlan && isOnPath, userKey('new-plan', 'n'), 'plan the next step of the upgrade path'],
-    [canPlan && isUnfinished, userKey('new-plan', 'n'), 'plan the rest of the upgrade'],
+    [canPlan && isOnPath, actionKeyLabel('new-plan', 'n'), 'plan the next step of the upgrade path'],
+    [canPlan && isUnfinished, actionKeyLabel('new-plan', 'n'), 'plan the rest of the upgrade'],
     [
       folder !== null,
-      userKey('compare', 'c'),
-      `compare with ${folder}, which may contain the old versions; ${userKey('write-versions', 'v')} updates them there`,
+      actionKeyLabel('compare', 'c'),
+      `compare with ${folder}, which may contain the old versions; ${actionKeyLabel('write-versions', 'v')} updates them there`,
     ],
-    [report !== null, keyLabel('enter'), 'read the full report'],
+    [report !== null, formatKey('enter'), 'read the full report'],
   ] as const;
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
 }
@@ -52,8 +56,8 @@ function listReportFacts(ended: RunReport, path: string): Summary['facts'] {
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
-    ['took', durationText(seconds * 1000)],
-    ['overridden', overrides.length > 0 && counted(overrides.length, 'blocker')],
+    ['took', formatDuration(seconds * 1000)],
+    ['overridden', overrides.length > 0 && pluralize(overrides.length, 'blocker')],
     [
       'installer',
       stale.length > 0 &&
@@ -122,10 +126,10 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
   // The report lists the undo hints with the remaining work, but they need no attention.
   const waysBack = describeDowngradeOption(state);
   // The follow-ups for the manifests and the config folder have their own keys on this page.
-  const onKeys = upgradeIn(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
+  const onKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...waysBack, ...onKeys];
   const summary = {
-    isComplete: hasSucceeded(state),
+    isComplete: hasRunSucceeded(state),
     headline: describeRunPhase(state),
     left: [...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
       .filter((text) => !unlisted.includes(text))

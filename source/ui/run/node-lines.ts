@@ -1,8 +1,13 @@
-import { coarseDuration, describeLastSeen, durationText, usualTime } from '../../domain/duration.ts';
-import { actions, staysAway } from '../../domain/run/kinds.ts';
-import { getStepDurationKind, nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
-import { taskAt, upgradeIn } from '../../domain/run/turn.ts';
-import type { NodeState, RunNode } from '../../domain/run/types.ts';
+import {
+  describeLastSeen,
+  describeTypicalDuration,
+  formatCoarseDuration,
+  formatDuration,
+} from '../../domain/duration.ts';
+import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
+import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
+import { getKubeUpgrade, getTaskAt } from '../../domain/run/turn.ts';
+import type { RunNodeState, RunPlanNode } from '../../domain/run/types.ts';
 import { describeRunNode } from '../../domain/run/words.ts';
 import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
@@ -57,8 +62,8 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
       usualMs: getStepDurationKind(state) === 'image' ? usualImageMs : null,
     };
   }
-  const isForGood = row.name === 'down' && staysAway(taskAt(state.plan, state.at));
-  const isTimed = actions[state.action].takesDown && !isForGood;
+  const isForGood = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
+  const isTimed = infoByAction[state.action].takesDown && !isForGood;
   return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
 }
 
@@ -69,7 +74,7 @@ const getTurnDurationMs = ({ startedAt, endedAt }: TurnTimes): number | null =>
 function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, now: number): string {
   const observation = state.nodes[state.at]?.seen ?? null;
   const isAway = observation !== null && !observation.answers;
-  const isBackSoon = !staysAway(taskAt(state.plan, state.at));
+  const isBackSoon = !isDownAfterTask(getTaskAt(state.plan, state.at));
   const done = turns
     .filter((_, index) => state.nodes[index]?.state === 'done')
     .flatMap((one) => getTurnDurationMs(one) ?? []);
@@ -79,7 +84,7 @@ function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, 
     ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || getStepDurationKind(state) === 'image')
       ? []
       : [
-          `${done.length === 0 && getStepDurationKind(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, getStepDurationKind(state))}`,
+          `${done.length === 0 && getStepDurationKind(state) === 'reboot' ? 'in all, ' : ''}${describeTypicalDuration(done, getStepDurationKind(state))}`,
         ]),
   ].join(' · ');
 }
@@ -91,7 +96,7 @@ function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, 
 export function workLines({ run, now, columns }: NodeLinesInput, room: number): readonly Line[] {
   const { state, step, milestones: sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
-  const rows = nodeSteps({ state, step, milestones: sightings });
+  const rows = buildNodeStepRows({ state, step, milestones: sightings });
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
@@ -105,7 +110,7 @@ export function workLines({ run, now, columns }: NodeLinesInput, room: number): 
   return [...progressLines(phases, now, columns, room - notes.length), ...notes];
 }
 
-const glyphs: Readonly<Record<NodeState['state'], string>> = {
+const glyphs: Readonly<Record<RunNodeState['state'], string>> = {
   waiting: ' ',
   working: '▸',
   done: '✔',
@@ -113,7 +118,7 @@ const glyphs: Readonly<Record<NodeState['state'], string>> = {
   skipped: '–',
 };
 
-const tones: Readonly<Record<NodeState['state'], Tone>> = {
+const tones: Readonly<Record<RunNodeState['state'], Tone>> = {
   waiting: 'dim',
   working: 'bold',
   done: 'passed',
@@ -136,14 +141,14 @@ const columns: readonly ColumnLayout[] = [
   { grows: true, min: 30 },
 ];
 
-function timeText(own: NodeState, times: TurnTimes | undefined, now: number): string {
+function timeText(own: RunNodeState, times: TurnTimes | undefined, now: number): string {
   if (!times || times.startedAt === null || own.state === 'failed') return '';
-  if (times.endedAt !== null) return durationText(times.endedAt - times.startedAt);
-  return own.state === 'working' ? coarseDuration(now - times.startedAt) : '';
+  if (times.endedAt !== null) return formatDuration(times.endedAt - times.startedAt);
+  return own.state === 'working' ? formatCoarseDuration(now - times.startedAt) : '';
 }
 
 /** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
-function formatVersionChange({ fromVersion, toVersion }: RunNode, own: NodeState): string {
+function formatVersionChange({ fromVersion, toVersion }: RunPlanNode, own: RunNodeState): string {
   if (fromVersion === toVersion) {
     // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
     const running = own.seen?.version ?? fromVersion;
@@ -174,7 +179,7 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
       node.name === node.address || room < minWidthForAddress ? '' : node.address,
       // These are Talos versions, so a Kubernetes upgrade does not show them.
-      upgradeIn(state.plan.task) === null ? formatVersionChange(node, own) : '',
+      getKubeUpgrade(state.plan.task) === null ? formatVersionChange(node, own) : '',
       padEnd(timeText(own, turns[index], now), minTimeWidth),
       describeRunNode(state, index, true),
     ];

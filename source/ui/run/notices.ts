@@ -1,11 +1,18 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { nodeName, roleOfNode } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { actions, getRunUnit, nounFor, staysAway, stepName, taskTitle } from '../../domain/run/kinds.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, nodeName } from '../../domain/node.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import {
+  formatRunTitle,
+  getActionNoun,
+  getRunUnit,
+  getStepLabel,
+  infoByAction,
+  isDownAfterTask,
+} from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/left-running.ts';
-import { getCurrentStep, isComplete, isInFinalCheck, taskAt } from '../../domain/run/turn.ts';
-import type { Phase, RunState } from '../../domain/run/types.ts';
+import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/turn.ts';
+import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -13,7 +20,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getRunProgress, nodeAtTurn } from '../pages/run-view.ts';
 
-const phaseLabels: Readonly<Record<Phase, string>> = {
+const phaseLabels: Readonly<Record<RunPhase, string>> = {
   preparing: 'preparing',
   checking: 'checking',
   confirming: 'waiting for confirmation',
@@ -29,10 +36,10 @@ export function describeRunForHeader(view: RunView): string | null {
   const run = getRunProgress(view);
   if (!run) return view.kind === 'theirs' ? 'another talos-tui has a run' : null;
   const { state } = run;
-  const noun = nounFor(state.plan.task.kind, state.plan);
+  const noun = getActionNoun(state.plan.task.kind, state.plan);
   if (state.phase === 'ended') {
     if (state.finalProblems?.length) return `${noun} ended with problems`;
-    const isCutShort = state.outcome === 'complete' && !isComplete(state);
+    const isCutShort = state.outcome === 'complete' && !isRunComplete(state);
     return `${noun} ended: ${isCutShort ? `${getRunUnit(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
@@ -49,11 +56,11 @@ export function describeRunForHeader(view: RunView): string | null {
 export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState): string | null {
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
   const { plan, at } = view.run.state;
-  if (staysAway(taskAt(plan, at))) return null;
+  if (isDownAfterTask(getTaskAt(plan, at))) return null;
   const node = nodes.byId[nodeAtTurn(view)?.address ?? ''];
   if (node?.contact.state !== 'failing') return null;
-  const isOnly = selectNodes(nodes).every((one) => one === node || roleOfNode(one) === 'worker');
-  if (!isOnly || roleOfNode(node) === 'worker') return null;
+  const isOnly = selectNodes(nodes).every((one) => one === node || getNodeRole(one) === 'worker');
+  if (!isOnly || getNodeRole(node) === 'worker') return null;
   return `${nodeName(node)} is rebooting: nothing can be read until it is back`;
 }
 
@@ -82,7 +89,7 @@ export function createUnfinished({
   return ({ clusterName }) => {
     const { kind } = run.getState();
     isShown ||= kind === 'ours' || kind === 'theirs' || kind === 'broken';
-    const name = lastValue(clusterName);
+    const name = getLastValue(clusterName);
     if (isShown || name === null) return null;
     const id = clusterId();
     const of = JSON.stringify([name, id]);
@@ -90,7 +97,7 @@ export function createUnfinished({
     if (known?.of !== of || isOld) known = { of, at: now(), words: run.unfinished(name) };
     return known.words === null
       ? null
-      : `${known.words}${hasKey() ? `; press ${userKey('upgrade', 'u')} to see it` : ''}`;
+      : `${known.words}${hasKey() ? `; press ${actionKeyLabel('upgrade', 'u')} to see it` : ''}`;
   };
 }
 
@@ -106,8 +113,8 @@ function notDone(state: RunState): readonly string[] {
   const isInSteps = getRunUnit(plan.nodes) === 'step';
   const untouched = open
     .filter(({ own }) => own.starts === 0)
-    .map(({ name, index }) => (isInSteps ? `${stepName(taskAt(plan, index), plan)} of ${name}` : name));
-  const what = isInSteps ? 'done' : actions[plan.task.kind].participle;
+    .map(({ name, index }) => (isInSteps ? `${getStepLabel(getTaskAt(plan, index), plan)} of ${name}` : name));
+  const what = isInSteps ? 'done' : infoByAction[plan.task.kind].participle;
   return [
     ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${describeRunNode(state, index)}`),
     ...(untouched.length === 0 ? [] : [`not ${what}: ${untouched.join(', ')}`]),
@@ -118,7 +125,7 @@ function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly st
   const left = describeRunLeftovers(state);
   const reasons = state.reasons.filter((reason) => !left.includes(reason));
   return [
-    `${taskTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
+    `${formatRunTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...notDone(state),
     ...[...left, ...alsoLeft].map((sentence) => `left: ${sentence}`),

@@ -1,18 +1,18 @@
-import { bytesText } from '../../domain/bytes.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import { awaitedNow, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
-import type { Phase } from '../../domain/run/types.ts';
+import type { RunPhase } from '../../domain/run/types.ts';
 import {
   describeDrainDelay,
   describeRunChoice,
   describeRunPhase,
   describeStepCondition,
+  filterSlowEvictions,
   getRunConfirmationText,
-  lateEvictions,
 } from '../../domain/run/words.ts';
 import { summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { formatShortList } from '../../domain/words.ts';
@@ -44,7 +44,7 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const choices = listAvailableChoices(state).map((choice) => {
     const { label, does } = describeRunChoice(choice, state, told);
-    return { key: userKey(choiceName(choice), choiceKeys[choice]), does: `${label}: ${does}` };
+    return { key: actionKeyLabel(choiceName(choice), choiceKeys[choice]), does: `${label}: ${does}` };
   });
   return nextKeyLines(choices, columns);
 }
@@ -59,7 +59,7 @@ interface Input {
 function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
-  return hanging(` ${statusGlyphs.passed} `, `etcd snapshot saved (${bytesText(snapshot.bytes)})`, columns, 'passed');
+  return hanging(` ${statusGlyphs.passed} `, `etcd snapshot saved (${formatBytes(snapshot.bytes)})`, columns, 'passed');
 }
 
 /** Names the nodes that are pulling their image or failed to. The line above counts the others. */
@@ -129,10 +129,10 @@ const listTalosctlErrors = (step: FollowedStep | null): readonly string[] =>
 function working(input: BodyInput): readonly Line[] {
   const { screen, run, now, columns } = input;
   const { state, step } = run;
-  const kubernetes = lastValue(screen.upgrade.survey.getState().cluster.kubernetes);
+  const kubernetes = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes);
   const isCurrent = step !== null && step.ticket === state.step?.ticket;
   const isDraining = isCurrent && step.told.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
-  const late = isDraining ? lateEvictions(step.told.evictions, now) : [];
+  const late = isDraining ? filterSlowEvictions(step.told.evictions, now) : [];
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
   return [
     ...(run.activity === null ? [] : activityLines(input)),
@@ -172,7 +172,7 @@ function paused(input: BodyInput): readonly Line[] {
   const choices = choiceLines(input);
   return [
     ...items(run.state.reasons, columns, '▲', 'warning'),
-    ...(choices.length === 0 ? [] : nextKeyLines([{ key: userKey('pause', 'p'), does: goesOn }], columns)),
+    ...(choices.length === 0 ? [] : nextKeyLines([{ key: actionKeyLabel('pause', 'p'), does: goesOn }], columns)),
     ...choices,
     ...checkLines(
       run.checks.filter(({ status }) => status === 'blocked'),
@@ -195,8 +195,8 @@ function between(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   if (isInFinalCheck(run.state)) return finalCheck(input);
   const canOverride = findRunControlBlocker(screen) === null && listAvailableChoices(run.state).includes('override');
-  const override = `${userKey(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
-  const awaited = awaitedNow(run.state);
+  const override = `${actionKeyLabel(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
+  const awaited = getAwaitedBlockers(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
     awaited.length > 0 && !run.activity
@@ -206,11 +206,11 @@ function between(input: BodyInput): readonly Line[] {
     ...summary,
     ...items(listDistinctRemedies(awaited), columns, '→', 'plain'),
     ...(canOverride ? hanging(' ', override, columns, 'dim') : []),
-    toLine(` ${userKey('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
+    toLine(` ${actionKeyLabel('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
   ];
 }
 
-export const phaseLines: Readonly<Record<Phase, (input: BodyInput) => readonly Line[]>> = {
+export const phaseLines: Readonly<Record<RunPhase, (input: BodyInput) => readonly Line[]>> = {
   preparing: (input) => [...activityLines(input), ...snapshotLines(input), ...pullLines(input)],
   // The results of the previous preflight are hidden because they no longer apply.
   checking: (input) => [...activityLines(input), ...snapshotLines(input)],

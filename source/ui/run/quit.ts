@@ -1,7 +1,7 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { recoveryNouns, unfinishedSentences } from '../../domain/recovery/session.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import type { Recoveries } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { wrapWords } from '../../text/width.ts';
@@ -21,7 +21,7 @@ function shortAction({ sources }: Screen): string | null {
 /** Names the action, backup, restore or replacement in progress, or returns null. Quitting stops its talosctl. */
 export function getRunningOperationName(screen: Screen): string | null {
   const session = openSession(screen);
-  return shortAction(screen) ?? (session && recoveryNouns[session.request.task]);
+  return shortAction(screen) ?? (session && recoveryNounByTask[session.request.task]);
 }
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
@@ -61,9 +61,9 @@ function ofRun(screen: Screen): readonly string[] {
 function ofRecovery(screen: Screen): readonly string[] {
   const session = openSession(screen);
   if (!session) return [];
-  const left = unfinishedSentences(session);
+  const left = describeUnfinishedWork(session);
   return [
-    `A ${recoveryNouns[session.request.task]} is in progress. If you quit now:`,
+    `A ${recoveryNounByTask[session.request.task]} is in progress. If you quit now:`,
     ...(left.length === 0 ? ['it is canceled; this attempt has not changed the cluster'] : left).map(
       (text) => `· ${sanitizeLine(text)}`,
     ),
@@ -80,7 +80,7 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
       ? []
       : [`"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`]),
     '',
-    `${userKey('quit', 'q')} or Ctrl+C quits. Escape stays.`,
+    `${actionKeyLabel('quit', 'q')} or Ctrl+C quits. Escape stays.`,
   ];
   return texts.flatMap((text) => wrapWords(text, columns - 2).map((line) => (line === '' ? '' : ` ${line}`)));
 }
@@ -88,6 +88,6 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
 /** Returns the text to print after quitting, or null if nothing is left unfinished. */
 export function formatExitMessage(run: RunSource, recovery: Recoveries): string | null {
   const { session } = recovery.getState();
-  const left = session === null ? [] : unfinishedSentences(session).map((text) => sanitizeLine(text));
+  const left = session === null ? [] : describeUnfinishedWork(session).map((text) => sanitizeLine(text));
   return [formatRunExitSummary(run.getState()) ?? [], left].flat().join('\n') || null;
 }

@@ -1,11 +1,11 @@
-import { coarseDuration } from '../../domain/duration.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { formatCoarseDuration } from '../../domain/duration.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { getRunUnit, taskHeading } from '../../domain/run/kinds.ts';
+import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/left-running.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
-import type { Action, Phase, RunState } from '../../domain/run/types.ts';
+import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { joinToFit } from '../../text/width.ts';
@@ -25,15 +25,15 @@ interface Body {
   readonly lines: readonly Line[];
 }
 
-const befores: Partial<Readonly<Record<Action, (name: string) => string>>> = {
+const befores: Partial<Readonly<Record<RunAction, (name: string) => string>>> = {
   apply: (name) => `before ${name} is changed`,
   keep: (name) => `the trial on ${name}`,
 };
 
-const formatConfirmTitle = (name: string, action: Action): string =>
+const formatConfirmTitle = (name: string, action: RunAction): string =>
   (befores[action] ?? (() => `before ${name} goes down`))(name);
 
-const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunState) => string>> = {
+const titles: Readonly<Record<RunPhase, (name: string, action: RunAction, state: RunState) => string>> = {
   preparing: () => 'before the first node',
   checking: (name, action) => `checking ${formatConfirmTitle(name, action)}`,
   confirming: formatConfirmTitle,
@@ -89,7 +89,7 @@ function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, colum
         title: 'no run',
         lines: hanging(
           ' ',
-          `No run yet. Press ${userKey('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
+          `No run yet. Press ${actionKeyLabel('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
           columns,
         ),
       };
@@ -142,8 +142,8 @@ function headParts({ state, startedAt }: RunProgress, now: number): readonly str
     phase === 'ended' || plan.nodes.length === 1
       ? []
       : [`${getRunUnit(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
-  const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${coarseDuration(now - startedAt)}`;
-  return [taskHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`];
+  const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${formatCoarseDuration(now - startedAt)}`;
+  return [formatRunHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`];
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
@@ -174,7 +174,7 @@ const logShare = 1 / 3;
 const nodesShare = 0.5;
 
 /** talosctl has output only during a step, whereas the kernel log is always available. */
-const isLogWanted = (phase: Phase, log: RunLogName): boolean =>
+const isLogWanted = (phase: RunPhase, log: RunLogName): boolean =>
   phase === 'working' || phase === 'failed' ? log !== 'none' : phase !== 'ended' && log === 'kernel';
 
 /**

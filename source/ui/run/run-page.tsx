@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
-import { kernelLog, sourceKey } from '../../domain/logs/source.ts';
-import type { RunNode } from '../../domain/run/types.ts';
+import { getLogSourceKey, kernelLogSource } from '../../domain/logs/source.ts';
+import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
@@ -26,14 +26,14 @@ interface PartProps {
 
 const noSigns = { isCursor: false, isChosen: false, isMarked: false } as const;
 
-function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunNode }): ReactElement {
+function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunPlanNode }): ReactElement {
   const log = useLog();
   const reader = useReader();
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNames);
   const draw = useMemo(() => createDrawer(reader, nodeNames), [reader, nodeNames]);
-  const source = kernelLog(node.address);
-  const own = log.sources.filter((one) => sourceKey(one.source) === sourceKey(source));
+  const source = kernelLogSource(node.address);
+  const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const maxLines = rows - 1;
   const first = ring ? Math.max(ring.first, ring.next - maxLines) : 0;
@@ -68,7 +68,7 @@ function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly
 }
 
 interface RunLogProps extends PartProps {
-  readonly node: RunNode;
+  readonly node: RunPlanNode;
   /** These are the lines that talosctl printed. */
   readonly output: readonly string[];
   /** This log is shown if there is space for only one. */

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
-import { keyLabel } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/own-keys.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
@@ -57,7 +57,7 @@ function listFooterItems(
     if (!canAct || now === null || usedLabels.has(now)) return [];
     usedLabels.add(footer ?? now).add(now);
     const [key = ''] = keys;
-    return { label: keyLabel(key), word: now, key, rank: getItemRank(binding, isUrgent), isUrgent };
+    return { label: formatKey(key), word: now, key, rank: getItemRank(binding, isUrgent), isUrgent };
   });
   return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
 }

@@ -1,8 +1,8 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { aboutEncryption, beforeItIsGivenAway, whatBundlesHold } from '../../domain/support/about.ts';
+import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/about.ts';
 import { describeBundle } from '../../domain/support/words.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { SupportPart } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
@@ -146,10 +146,10 @@ export function supportValueAtCursor(screen: Screen): string {
 function aboutLines(screen: Screen, columns: number): readonly Line[] {
   const canEncrypt = screen.sources.files.support.canEncrypt() === true;
   return [
-    ...whatBundlesHold.flatMap((text) => hanging(' • ', text, columns)),
+    ...bundleContentLines.flatMap((text) => hanging(' • ', text, columns)),
     blank,
-    ...hanging(` ${statusGlyphs.warning} `, beforeItIsGivenAway, columns, 'warning'),
-    ...(canEncrypt ? hanging(' ', aboutEncryption, columns) : []),
+    ...hanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning'),
+    ...(canEncrypt ? hanging(' ', encryptionHelpText, columns) : []),
   ];
 }
 
@@ -188,7 +188,7 @@ function summary(screen: Screen): string {
   const count = (state: SupportPart['state']): number => parts.filter((part) => part.state === state).length;
   if (pageView(screen, 'support').field) return 'answer below, or press Esc';
   if (parts.length === 0)
-    return `press ${userKey('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
+    return `press ${actionKeyLabel('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
   const failed = count('failed') === 0 ? '' : `, ${count('failed')} failed`;
   const going = isRunning ? `${statusGlyphs.reading} ` : '';
   return `${going}${count('done')} of ${parts.length} collected${failed}`;
@@ -199,7 +199,7 @@ function content(screen: Screen, columns: number): PageContent {
   const row = rowAtCursor(screen);
   const { addresses } = getSupportSettings(screen);
   const isNode = addresses.includes(row);
-  const title = ` Support bundle · ${clusterTitle(screen)} · ${counted(addresses.length, 'node')}`;
+  const title = ` Support bundle · ${clusterTitle(screen)} · ${pluralize(addresses.length, 'node')}`;
   return {
     head: [toLine(title, 'bold'), toLine(` ${summary(screen)}`)],
     gapAfter: 2,

@@ -1,5 +1,5 @@
-import { timeSince } from '../../domain/age.ts';
-import { type MemberView, pickMemberToQuery } from '../../domain/etcd-members.ts';
+import { formatTimeSince } from '../../domain/age.ts';
+import { type EtcdMemberView, pickMemberToQuery } from '../../domain/etcd-members.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -11,8 +11,8 @@ import { pageOfView, viewRowAtCursor } from '../pages/view-table.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 
 /** Returns the selected member, unless another one is better suited to take the snapshot. */
-function pickSnapshotMember(screen: Screen): MemberView | undefined {
-  const selected = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
+function pickSnapshotMember(screen: Screen): EtcdMemberView | undefined {
+  const selected = viewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
   return pickMemberToQuery(selectMembers(screen.cluster()), selected);
 }
 
@@ -87,6 +87,6 @@ export function newestLines(screen: Screen, columns: number): readonly Line[] {
   if (newest === null) return hanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
   const { clock } = screen.cluster();
   const folder = newest.path.slice(0, newest.path.lastIndexOf('/'));
-  const text = `latest snapshot: ${timeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
+  const text = `latest snapshot: ${formatTimeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
   return hanging(' ', text, columns, clock - newest.at > oldAfterMs ? 'warning' : 'dim');
 }

@@ -1,10 +1,10 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import {
   type FileEntry,
-  type FileSort,
-  isMeasured,
+  type FileSortKey,
+  isCoveredByUsage,
   mayHoldSecrets,
-  pathFrom,
+  resolveTypedPath,
   splitParentPath,
 } from '../../domain/tabs/files.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
@@ -30,8 +30,8 @@ export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
 function measuredAbove(screen: Screen, path: string): string | null {
   const { path: shown, measured } = chosenFiles(screen);
   const last = measured ?? shown;
-  const hasUsage = lastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
-  return hasUsage && last !== path && isMeasured(last, path) ? last : null;
+  const hasUsage = getLastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
+  return hasUsage && last !== path && isCoveredByUsage(last, path) ? last : null;
 }
 
 /** Shows another directory, with the cursor on the first row or the given one. */
@@ -47,7 +47,7 @@ export const pathField: FieldDefinition = {
   submit(screen, { state }) {
     const { path } = chosenFiles(screen);
     closePageField(screen, filesPage);
-    const typed = pathFrom(path, state.text.trim());
+    const typed = resolveTypedPath(path, state.text.trim());
     if (typed !== path) showFolder(screen, typed);
   },
   confirms: () => false,
@@ -55,7 +55,7 @@ export const pathField: FieldDefinition = {
 
 const focus = [filesPage] as const;
 
-const sorts: readonly FileSort[] = ['name', 'size', 'time'];
+const sorts: readonly FileSortKey[] = ['name', 'size', 'time'];
 
 interface EntryAtCursor {
   readonly entry: FileEntry;
@@ -65,7 +65,7 @@ interface EntryAtCursor {
 /** Returns the selected entry and the path that Enter opens. */
 function entryAtCursor(screen: Screen): EntryAtCursor | null {
   const { path } = chosenFiles(screen);
-  const folder = lastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
+  const folder = getLastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
   const key = sheetRowAtCursor(screen, 'files')?.key;
   const entry = folder?.entries.find((one) => keyOfEntry(one, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;

@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Detail, linesOfDetail, type Section, type SheetRow, type SheetTone } from '../../views/sheet.ts';
 import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
@@ -104,7 +104,7 @@ export function detailLines(
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
     return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
   }
-  const rest = (lines: number): string => `… ${lines} lines: ${userKey('details', 'd')}`;
+  const rest = (lines: number): string => `… ${lines} lines: ${actionKeyLabel('details', 'd')}`;
   return linesOfDetail(detail, maxLines, rest).flatMap((line, at) =>
     labelled(at === 0 ? label : '', line, columns, tones[tone], width),
   );

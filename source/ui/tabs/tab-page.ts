@@ -1,9 +1,9 @@
 import type { Failure } from '../../domain/failure.ts';
-import { lastValue, loading } from '../../domain/loaded.ts';
+import { getLastValue, loadingState } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { andMore, listed } from '../../domain/words.ts';
+import { andMore, formatNameList } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { displayWidth, joinToFit } from '../../text/width.ts';
 import type { Detail, Section, Sheet, SheetRow, TabName } from '../../views/sheet.ts';
@@ -57,7 +57,7 @@ function emptyLine(section: Section, readings: Readings, isFiltered: boolean, is
 /** Returns the error of the first part that failed. The rows come from the first part, and the others only add to them. */
 function findSectionFailure({ from = [] }: Section, readings: Readings, isFiltered: boolean): Failure | null {
   const [main = ''] = from;
-  if (isFiltered && lastValue(readings[main]?.loaded ?? loading) !== null) return null;
+  if (isFiltered && getLastValue(readings[main]?.loaded ?? loadingState) !== null) return null;
   for (const key of from) {
     const loaded = readings[key]?.loaded;
     if (loaded?.status === 'failed') return loaded.error;
@@ -83,13 +83,13 @@ function staleLines(sections: readonly Section[], readings: Readings, columns: n
   const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
   const stale = keys.flatMap((key) => {
     const { loaded, at } = readings[key] ?? {};
-    if (loaded?.status !== 'stale' || lastValue(loaded) === null) return [];
+    if (loaded?.status !== 'stale' || getLastValue(loaded) === null) return [];
     return [{ name: partCommandText(key), at: at ?? null, message: loaded.error.message }];
   });
   return [...Map.groupBy(stale, ({ message }) => message)].flatMap(([message, same]) => {
     const moments = same.flatMap(({ at }) => (at === null ? [] : [at]));
     const since = moments.length === 0 ? '' : `, as of ${clockTime(Math.min(...moments))}`;
-    const text = `stale${since}: ${listed(same.map(({ name }) => name))}: ${message}`;
+    const text = `stale${since}: ${formatNameList(same.map(({ name }) => name))}: ${message}`;
     return hanging(` ${statusGlyphs.warning} `, text, columns, 'warning');
   });
 }
@@ -200,7 +200,7 @@ function buildTabContent(screen: Screen, tab: TabName, columns: number): PageCon
   const name = screen.nodeName(node?.address ?? '–');
   const bar = tabBar(name, tab, columns);
   if (sheet === null) {
-    const gone = toLine(` this node no longer exists; press ${userKey('back', 'q')} to go back`);
+    const gone = toLine(` this node no longer exists; press ${actionKeyLabel('back', 'q')} to go back`);
     return { head: [bar, gone], rows: [], keys: [], title: '', details: [] };
   }
   const rows = buildTabRows(screen, tab, sheet, columns);

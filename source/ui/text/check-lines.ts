@@ -1,5 +1,5 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { hanging, type Line, span, statusGlyphs, toLine } from './lines.ts';
 
@@ -49,7 +49,7 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
 /** E.g. "19 checks passed, 2 skipped". */
 export function foldedText(folded: readonly ShownCheck[]): string {
   const skipped = folded.filter(({ status }) => status === 'skipped').length;
-  return `${counted(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
+  return `${pluralize(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
 }
 
 export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>

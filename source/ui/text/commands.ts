@@ -1,4 +1,4 @@
-import { listed } from '../../domain/words.ts';
+import { formatNameList } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
 import { blank, hanging, type Line, span, toLine } from './lines.ts';
 
@@ -64,7 +64,7 @@ function commandsLines(commands: readonly string[], columns: number): readonly L
     const nodes = others.flatMap((one) => target.exec(one)?.[1] ?? []);
     if (nodes.length + 1 < minCommandsToGroup)
       return [command, ...others].flatMap((one) => exactCommandLines(one, columns));
-    const same = `the same command for ${listed(nodes)}`;
+    const same = `the same command for ${formatNameList(nodes)}`;
     return [...exactCommandLines(command, columns), ...hanging(' '.repeat(first), same, columns, 'dim', further)];
   });
 }

@@ -1,4 +1,4 @@
-import { durationText } from '../../domain/duration.ts';
+import { formatDuration } from '../../domain/duration.ts';
 import type { ProgressState } from '../../domain/run/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
@@ -40,7 +40,7 @@ function tookMs({ state, startedAt, endedAt }: ProgressPhase, now: number): numb
 
 function formatElapsed(phase: ProgressPhase, now: number): string {
   const took = tookMs(phase, now);
-  return took === null ? '' : durationText(took);
+  return took === null ? '' : formatDuration(took);
 }
 
 const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
@@ -57,7 +57,7 @@ function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
   if (usualMs === null || (state !== 'running' && state !== 'waiting'))
     return span(describeOutcome(phase), tones[state]);
-  const usual = durationText(usualMs);
+  const usual = formatDuration(usualMs);
   return (tookMs(phase, now) ?? 0) > 3 * usualMs
     ? span(`slower than the usual ${usual}`, 'warning')
     : span(`usually ${usual}`, 'dim');

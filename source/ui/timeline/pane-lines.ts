@@ -1,5 +1,5 @@
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import {
   entryGlyph,
@@ -54,7 +54,7 @@ function fitted(entries: readonly TimelineEntry[], now: number, columns: number,
   const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
   for (let count = Math.min(rows, best.length); count > 0; count--) {
     const shown = best.slice(0, count).sort((a, b) => b.at - a.at);
-    const more = count < best.length ? [toLine(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
+    const more = count < best.length ? [toLine(`and ${pluralize(best.length - count, 'more event')}`, 'dim')] : [];
     const lines = [...formatEntryBlocks(shown, now, columns).flat(), ...more];
     if (lines.length <= rows) return lines;
   }

@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { changePage, openPageField } from '../pages/commands.ts';
 import { changeChoices, getUpgradeView, readOnly } from '../pages/upgrade-view.ts';
@@ -22,7 +22,7 @@ export function findMoveBlocker(screen: Screen, direction: 1 | -1): string | nul
   const to = order.indexOf(node.address) + direction;
   if (to < 0 || to >= order.length) return direction === 1 ? 'already the last' : 'already the first';
   if (canary !== null && (canary === node.address || canary === order[to])) {
-    return `the canary goes first; press ${userKey('canary', 'c')} to change that`;
+    return `the canary goes first; press ${actionKeyLabel('canary', 'c')} to change that`;
   }
   return null;
 }

@@ -1,6 +1,6 @@
-import { userKey } from '../../domain/own-keys.ts';
-import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
-import { ownProgram } from '../../domain/preflight/planned-commands.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
+import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
@@ -14,27 +14,27 @@ import { kubernetesCommands, kubernetesCommandTexts } from './kubernetes/plan-pa
 import { targetText } from './target-page.ts';
 
 /** A node goes down in the step that contains its own upgrade command. */
-function goingDown(plan: Plan, { commands }: PlannedStep): readonly NodePlan[] {
+function goingDown(plan: UpgradePlan, { commands }: PlannedStep): readonly NodePlan[] {
   return plan.nodes.filter(({ address, command }) =>
     commands.some((one) => one.node === address && one.command.join('\0') === command?.command.join('\0')),
   );
 }
 
 /** Returns texts such as "while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes". */
-function meanwhileTexts(plan: Plan, step: PlannedStep): readonly string[] {
+function meanwhileTexts(plan: UpgradePlan, step: PlannedStep): readonly string[] {
   return goingDown(plan, step)
     .filter(({ meanwhile }) => meanwhile.length > 0)
     .map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
 }
 
 /** Such a plan contains a talos-tui command, which asks before it changes anything. */
-const isKubernetesFirst = ({ steps }: Plan): boolean =>
-  steps.some(({ commands }) => commands.some(({ program }) => program === ownProgram));
+const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
+  steps.some(({ commands }) => commands.some(({ program }) => program === talosTuiProgramName));
 
 /** This is shown if an image or endpoint is missing. The preflight explains which one and why. */
 const noCommand = 'no commands yet';
 
-const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
+const stepText = (screen: Screen, plan: UpgradePlan, step: PlannedStep): StepText => ({
   title: step.title,
   notes: [...meanwhileTexts(plan, step), ...(step.commands.length === 0 ? [noCommand] : [])],
   commands: step.commands.map(screen.upgrade.shown),
@@ -42,7 +42,11 @@ const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
 
 /** Explains what the start key does, or why a run cannot start. */
 function startNote(screen: Screen): { readonly text: string; readonly tone: Tone } {
-  const [start, copy, write] = [userKey('start-run', 'R'), userKey('copy', 'y'), userKey('write', 'w')];
+  const [start, copy, write] = [
+    actionKeyLabel('start-run', 'R'),
+    actionKeyLabel('copy', 'y'),
+    actionKeyLabel('write', 'w'),
+  ];
   const isKubernetes = chosenKubernetes(screen) !== null;
   if (!isKubernetes && isKubernetesFirst(screen.plan())) {
     return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };

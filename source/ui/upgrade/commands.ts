@@ -1,6 +1,6 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import type { Choices } from '../../domain/preflight/plan.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
@@ -38,7 +38,7 @@ export function openAnew(screen: Screen): void {
 }
 
 /** Node choices from the command line are merged with the user's own once the node names are known. */
-export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<Choices>): void {
+export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<UpgradeChoices>): void {
   if (hasTarget(getUpgradeView(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
   openWizard(screen);
   const reason = 'still looking for the nodes from the command line';
@@ -70,7 +70,8 @@ export function leaveWizard(screen: Screen): void {
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isOwnRunInProgress(view)) screen.showNote(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
+  if (isOwnRunInProgress(view))
+    screen.showNote(`the run continues; press ${actionKeyLabel('upgrade', 'u')} to return to it`);
   else if (isPulling) screen.showNote('stopped pulling the images');
 }
 

@@ -1,8 +1,12 @@
 import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
-import type { ImageChoice, NodePart, NodePlan, Plan } from '../../domain/preflight/plan.ts';
-import { editsText } from '../../domain/schematic-change.ts';
-import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
-import { counted, formatAllCount } from '../../domain/words.ts';
+import type { ImageChoice, NodeParticipation, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
+import { describeSchematicEdits } from '../../domain/schematic-change.ts';
+import {
+  describeExtensionOutcome,
+  describeImageOrigin,
+  formatSchematicChange,
+} from '../../domain/upgrade/image-words.ts';
+import { formatAllCount, pluralize } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { cursorIndex } from '../core/view-state.ts';
@@ -17,7 +21,7 @@ import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { kubernetesNodes } from './kubernetes/plan-pages.ts';
 
 function schematicText(choice: ImageChoice): string {
-  return schematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');
+  return formatSchematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');
 }
 
 function isOpen({ image, refusals }: ImageChoice): boolean {
@@ -30,12 +34,15 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
   const isWorse = choice.extensionsAfter === 'dropped' || choice.extensionsAfter === 'unknown';
   const isOther = choice.schematicBefore !== choice.schematicAfter;
   return [
-    ...labelled('image', choice.image ?? howText(choice), columns, choice.image === null ? 'blocked' : 'plain').map(
-      quieted,
-    ),
-    ...(choice.image === null ? [] : labelled('', howText(choice), columns, 'dim')),
+    ...labelled(
+      'image',
+      choice.image ?? describeImageOrigin(choice),
+      columns,
+      choice.image === null ? 'blocked' : 'plain',
+    ).map(quieted),
+    ...(choice.image === null ? [] : labelled('', describeImageOrigin(choice), columns, 'dim')),
     ...labelled('schematic', schematicText(choice), columns, isOther ? 'warning' : 'plain'),
-    ...labelled('extensions', extensionsText(choice), columns, isWorse ? 'warning' : 'plain'),
+    ...labelled('extensions', describeExtensionOutcome(choice), columns, isWorse ? 'warning' : 'plain'),
     ...notes,
   ];
 }
@@ -67,7 +74,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
   return paragraphs([problems, facts]);
 }
 
-const labelByNodePart: Readonly<Record<NodePart, string>> = {
+const labelByNodePart: Readonly<Record<NodeParticipation, string>> = {
   upgrade: '',
   'at target': 'at the target',
   newer: 'newer than the target',
@@ -118,7 +125,7 @@ const [standsAt, placeAt] = [6, 7];
 const firstClause = (text: string, width: number): string =>
   displayWidth(text) > width ? (text.split(', ')[0] ?? text) : text;
 
-function nodeRows(plan: Plan, room: number): readonly Line[] {
+function nodeRows(plan: UpgradePlan, room: number): readonly Line[] {
   const names = fitNames(plan.nodes, maxNameWidth);
   const images = plan.nodes.map(imageTexts);
   const installersDiffer = new Set(images.flatMap(({ installer }) => installer || [])).size > 1;
@@ -158,16 +165,18 @@ const orders = {
 } as const;
 
 /** The order of the roles matters only if both control planes and workers are upgraded. */
-export const hasBothRoles = ({ nodes }: Plan): boolean =>
+export const hasBothRoles = ({ nodes }: UpgradePlan): boolean =>
   new Set(nodes.filter(({ part }) => part === 'upgrade').map(({ role }) => role)).size > 1;
 
-function headerLines(screen: Screen, plan: Plan, columns: number): readonly Line[] {
+function headerLines(screen: Screen, plan: UpgradePlan, columns: number): readonly Line[] {
   const { order, sequence, canary } = screen.view.getState().upgrade.choices;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade').length;
   const all = plan.nodes.length;
-  const changes = new Set(plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])));
+  const changes = new Set(
+    plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => describeSchematicEdits([one])),
+  );
   const phrases = [
-    upgraded === all ? formatAllCount(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
+    upgraded === all ? formatAllCount(all, 'node') : `${upgraded} of ${pluralize(all, 'node')}`,
     ...(upgraded > 1 ? ['one at a time'] : []),
     ...(hasBothRoles(plan) ? [orders[order]] : []),
     ...(sequence.length > 0 ? ['moved by hand'] : []),

@@ -1,9 +1,9 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { PowerCheck } from '../../domain/power/types.ts';
-import { nextBlockers } from '../../domain/preflight/finding.ts';
-import type { Check, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { Finding, Pull, Survey } from '../../domain/preflight/survey.ts';
-import { counted } from '../../domain/words.ts';
+import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
+import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { Finding, ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
@@ -32,7 +32,7 @@ function isPull({ command }: PlannedCommand): boolean {
 }
 
 /** Returns the images pulled before the first node goes down, or none if the versions do not support that. */
-export function plannedPulls({ nodes, steps }: Plan): readonly PlannedPull[] {
+export function plannedPulls({ nodes, steps }: UpgradePlan): readonly PlannedPull[] {
   const commands = steps.flatMap((step) => step.commands.filter(isPull));
   return nodes.flatMap((node) => {
     const image = node.image?.image ?? null;
@@ -42,13 +42,13 @@ export function plannedPulls({ nodes, steps }: Plan): readonly PlannedPull[] {
 }
 
 /** Returns null if no pull was requested for the node, or if it was for a different image. */
-function getPullProgress({ pulls }: Survey, { node, image }: PlannedPull): Pull | null {
+function getPullProgress({ pulls }: PlanSurvey, { node, image }: PlannedPull): ImagePullState | null {
   const known = pulls[node.address];
   return known?.image === image ? known.pull : null;
 }
 
 /** Returns the images that are neither pulled nor being pulled. */
-export function openPulls(plan: Plan, survey: Survey): readonly PlannedPull[] {
+export function openPulls(plan: UpgradePlan, survey: PlanSurvey): readonly PlannedPull[] {
   return plannedPulls(plan).filter((one) => {
     const pull = getPullProgress(survey, one);
     return pull === null || pull.state === 'failed';
@@ -56,9 +56,9 @@ export function openPulls(plan: Plan, survey: Survey): readonly PlannedPull[] {
 }
 
 /** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
-function pullSummary(plan: Plan, survey: Survey): string | null {
+function pullSummary(plan: UpgradePlan, survey: PlanSurvey): string | null {
   const states = plannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
-  const count = (state: Pull['state']): number => states.filter((one) => one === state).length;
+  const count = (state: ImagePullState['state']): number => states.filter((one) => one === state).length;
   const parts = [
     [count('pulled'), 'pulled'],
     [count('pulling'), 'pulling'],
@@ -68,13 +68,13 @@ function pullSummary(plan: Plan, survey: Survey): string | null {
   return items.length === 0 ? null : `images: ${items.join(', ')}, of ${states.length}`;
 }
 
-function describePull(pull: Pull): { readonly text: string; readonly tone: Tone } {
+function describePull(pull: ImagePullState): { readonly text: string; readonly tone: Tone } {
   if (pull.state === 'pulled') return { text: 'pulled', tone: 'passed' };
   if (pull.state === 'pulling') return { text: 'pulling; this may take minutes', tone: 'reading' };
   return { text: `pull failed: ${pull.message}`, tone: 'blocked' };
 }
 
-const glyphs: Readonly<Record<Pull['state'], string>> = { pulling: '…', pulled: '✔', failed: '✖' };
+const glyphs: Readonly<Record<ImagePullState['state'], string>> = { pulling: '…', pulled: '✔', failed: '✖' };
 
 function pullLines(screen: Screen, columns: number): readonly Line[] {
   const survey = screen.upgrade.survey.getState();
@@ -100,7 +100,7 @@ export function pullContent(screen: Screen, columns: number): PageContent {
     head: [],
     rows: [],
     keys: [],
-    title: `pull the image on ${counted(pulls.length, 'node')}?`,
+    title: `pull the image on ${pluralize(pulls.length, 'node')}?`,
     details: [
       toLine(
         screen.cluster().production
@@ -169,7 +169,7 @@ interface Overridable {
 /** Returns the nodes that the check blocks, each with its first blocker that can still be overridden. */
 export function overridables(screen: Screen, { findings }: Check): readonly Overridable[] {
   const { nodes } = screen.plan();
-  return nextBlockers(findings).flatMap((finding) => {
+  return pickNextBlockerPerNode(findings).flatMap((finding) => {
     const { address } = finding;
     if (address === null) return [];
     const name = screen.nodeName(address);
@@ -191,10 +191,10 @@ function getFindingNodeName(screen: Screen, { address }: Finding): string | null
 
 function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
-  const next = nextBlockers(findings);
+  const next = pickNextBlockerPerNode(findings);
   const words = listCheckOverrideWords(screen);
   const typed = words.length === 1 ? words[0] : 'the node’s name';
-  const hint = `to override it, press ${userKey('override-blocker', '!')} and type ${typed}`;
+  const hint = `to override it, press ${actionKeyLabel('override-blocker', '!')} and type ${typed}`;
   // If several nodes in a row have the same problem, its remedy is shown only once.
   const remedies = findings.map(({ fix, remedy }) => fix ?? remedy);
   const remedyAt = (index: number): string | null =>

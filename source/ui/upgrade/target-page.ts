@@ -1,14 +1,14 @@
 import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isVersion } from '../../domain/minors.ts';
-import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { isFullVersion } from '../../domain/minors.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
-import { findRelease, releasesText, typedVersion } from '../../domain/releases.ts';
-import { upgradeIn } from '../../domain/run/turn.ts';
+import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
+import { getKubeUpgrade } from '../../domain/run/turn.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
-import { kubernetesOffers } from '../../domain/upgrade-k8s/offers.ts';
-import { counted, formatAllCount } from '../../domain/words.ts';
+import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';
+import { suggestKubernetesVersions } from '../../domain/upgrade-k8s/offers.ts';
+import { formatAllCount, pluralize } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
@@ -36,7 +36,7 @@ function sameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
 
 function listTalosVersions(screen: Screen): readonly (string | null)[] {
   const nodes = selectNodes(screen.cluster().nodes);
-  return nodes.map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
+  return nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
 }
 
 /** Returns true while no node has reported its version and at least one still may. */
@@ -44,14 +44,14 @@ export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
   const isKnown = listTalosVersions(screen).some((version) => version !== null);
   const mayStillRespond = ({ facts, contact }: NodeRecord) =>
-    facts.version.status === 'loading' && contact.failures < triesUntilUnhealthy;
+    facts.version.status === 'loading' && contact.failures < failureThreshold;
   return !isKnown && nodes.some(mayStillRespond);
 }
 
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function targetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
-  const suggested = targetsFor(listTalosVersions(screen), screen.upgrade.releases).map((suggestion) => ({
+  const suggested = suggestTargets(listTalosVersions(screen), screen.upgrade.releases).map((suggestion) => ({
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
@@ -59,11 +59,13 @@ export function targetRows(screen: Screen): readonly TargetRow[] {
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
-    ...[...kubernetesOffers(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map((kubernetes) => ({
-      target: null,
-      suggestion: null,
-      kubernetes,
-    })),
+    ...[...suggestKubernetesVersions(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
+      (kubernetes) => ({
+        target: null,
+        suggestion: null,
+        kubernetes,
+      }),
+    ),
     { target: null, suggestion: null },
   ];
 }
@@ -99,12 +101,12 @@ export function targetCursor(screen: Screen): number {
 /** A minor version without a patch number means its latest known patch. */
 export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
   const typed = text.trim();
-  const meant = typedVersion(typed, screen.upgrade.releases);
+  const meant = parseVersionInput(typed, screen.upgrade.releases);
   if (meant === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
   if (meant !== 'no version') return { version: meant.version, image: null };
   const image = typed.includes('/') ? parseImage(typed) : null;
   if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
-  return { version: image.tag !== null && isVersion(image.tag) ? image.tag : null, image: typed };
+  return { version: image.tag !== null && isFullVersion(image.tag) ? image.tag : null, image: typed };
 }
 
 export function targetText({ version, image }: UpgradeTarget): string {
@@ -113,19 +115,19 @@ export function targetText({ version, image }: UpgradeTarget): string {
 
 function pathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   const nodes = selectNodes(screen.cluster().nodes);
-  return upgradePath(nodes, nodes, target.version, screen.upgrade.releases);
+  return computePathForNodes(nodes, nodes, target.version, screen.upgrade.releases);
 }
 
 function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: UpgradeTarget): string {
   if (steps.some((step) => step.kind === 'talos' && isDowngrade(step))) return 'downgrade';
-  if (steps.length > 0) return counted(steps.length, 'step');
+  if (steps.length > 0) return pluralize(steps.length, 'step');
   if (problems.some(({ status }) => status === 'blocked')) return 'no path';
   return schematics ? 'same version' : 'up to date';
 }
 
 /** The first suggestion is the nearest one, and every path leads through it. */
 function suggestionNote({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
-  const all = targetsFor(listTalosVersions(screen), screen.upgrade.releases);
+  const all = suggestTargets(listTalosVersions(screen), screen.upgrade.releases);
   const advice = version === all[0]?.version ? [all.length > 1 ? 'recommended first' : 'recommended'] : [];
   return [note, ...advice, ...(isNewestStable ? [] : ['unsupported'])].join(', ');
 }
@@ -190,17 +192,17 @@ function runningText(nodes: readonly NodeRecord[], of: (node: NodeRecord) => str
 
 function headerLines(screen: Screen, columns: number): readonly Line[] {
   const nodes = selectNodes(screen.cluster().nodes);
-  const known = releasesText(screen.upgrade.releases, screen.cluster().clock);
+  const known = describeReleaseTableAge(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
     ...labelled(
       'running now',
-      runningText(nodes, ({ facts }) => lastValue(facts.version)?.talosVersion ?? null, 'Talos'),
+      runningText(nodes, ({ facts }) => getLastValue(facts.version)?.talosVersion ?? null, 'Talos'),
       columns,
     ),
     ...labelled(
       '',
-      runningText(nodes, ({ facts }) => lastValue(facts.kubernetesVersion), 'Kubernetes'),
+      runningText(nodes, ({ facts }) => getLastValue(facts.kubernetesVersion), 'Kubernetes'),
       columns,
     ),
     ...labelled(
@@ -272,7 +274,7 @@ export function stepsLine(screen: Screen, columns: number): Line {
   const run = getRunProgress(screen.upgrade.run.getState());
   const plan = run?.state.plan;
   // The pages before the run page apply only to upgrades.
-  if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) return [];
+  if (page === 'run' && plan && plan.task.kind !== 'upgrade' && getKubeUpgrade(plan.task) === null) return [];
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pageTabSpans(page, false);
   const verdict = verdictSpan(screen);

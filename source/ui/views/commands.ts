@@ -1,5 +1,5 @@
 import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
-import { serviceLog } from '../../domain/logs/source.ts';
+import { serviceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
@@ -62,7 +62,7 @@ export function findViewLogBlocker(screen: Screen, name: ViewName): string | nul
 export function showViewLog(screen: Screen, name: ViewName, service: string): void {
   const address = nodeAtCursor(screen, name);
   if (address === null) return;
-  showTabLog(screen, serviceLog(address, service));
+  showTabLog(screen, serviceLogSource(address, service));
 }
 
 export async function copyRow(screen: Screen, name: ViewName): Promise<void> {

@@ -1,4 +1,4 @@
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Detail } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
@@ -56,7 +56,7 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
 /** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
 function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const outlooks = getViewDefinition(name).actions.map((action) => ({
-    key: userKey(action.name, action.key),
+    key: actionKeyLabel(action.name, action.key),
     words: action.description,
     footer: action.footer,
     ...previewViewAction(screen, name, action),

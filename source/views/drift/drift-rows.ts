@@ -1,4 +1,4 @@
-import { type Difference, placeText } from '../../domain/drift/difference.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
   type DriftStatus,
@@ -6,22 +6,22 @@ import {
   type FolderNote,
   type FolderView,
   getDriftStatus,
-  type MissingPart,
+  groupDifferences,
   type NodeComparison,
-  sharedDifferences,
+  type PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
-import type { Pending } from '../../domain/drift/node-drift.ts';
-import { userKey } from '../../domain/own-keys.ts';
-import { counted } from '../../domain/words.ts';
+import type { PendingConfigKind } from '../../domain/drift/node-drift.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/words.ts';
 
 export type DriftFinding =
-  | { readonly kind: 'difference'; readonly difference: Difference }
-  | { readonly kind: 'pending'; readonly pending: Pending }
+  | { readonly kind: 'difference'; readonly difference: ConfigDifference }
+  | { readonly kind: 'pending'; readonly pending: PendingConfigKind }
   | { readonly kind: 'no file' }
   | { readonly kind: 'other cluster' }
   | { readonly kind: 'ambiguous'; readonly files: readonly string[] }
   | { readonly kind: 'unread'; readonly reason: string }
-  | { readonly kind: 'part'; readonly missing: MissingPart }
+  | { readonly kind: 'part'; readonly missing: PartialReadReason }
   | { readonly kind: 'old form'; readonly documents: readonly string[] }
   | { readonly kind: 'mistake'; readonly mistake: FolderFileError }
   | { readonly kind: 'note'; readonly note: FolderNote }
@@ -36,7 +36,7 @@ const folderErrorText = (mistake: FolderFileError): string => `${fileAndLine(mis
 export function findingSummary(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
-      return placeText(finding.difference);
+      return formatConfigLocation(finding.difference);
     case 'pending':
       return finding.pending === 'trial' ? 'on trial: it will revert' : 'staged for the next reboot';
     case 'no file':
@@ -50,7 +50,7 @@ export function findingSummary(finding: DriftFinding): string {
     case 'part':
       return `in part: ${finding.missing.reason}`;
     case 'old form':
-      return `old form of ${finding.documents.length === 1 ? finding.documents[0] : counted(finding.documents.length, 'document')}`;
+      return `old form of ${finding.documents.length === 1 ? finding.documents[0] : pluralize(finding.documents.length, 'document')}`;
     case 'mistake':
       return folderErrorText(finding.mistake);
     case 'note':
@@ -95,7 +95,7 @@ export function getDriftAdvice(
           ]
         : [
             'The configuration on disk is newer than the one in use.',
-            `Reboot the node to use it: ${userKey('reboot', 'R')} in the list of nodes checks first.`,
+            `Reboot the node to use it: ${actionKeyLabel('reboot', 'R')} in the list of nodes checks first.`,
             'Do not patch the node before that: a patch drops what is staged.',
           ];
     case 'no file':
@@ -116,19 +116,19 @@ export function getDriftAdvice(
     case 'unread':
       return [
         finding.reason,
-        isAdmin ? `Press ${userKey('refresh', 'r')} to try again.` : 'Use a talosconfig with the role os:admin.',
+        isAdmin ? `Press ${actionKeyLabel('refresh', 'r')} to try again.` : 'Use a talosconfig with the role os:admin.',
       ];
     case 'part':
       return [finding.missing.reason, finding.missing.next];
     case 'old form':
       return [
         `The node has these settings in the pre-1.14 form, with the same values: ${finding.documents.join(', ')}.`,
-        `${userKey('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
+        `${actionKeyLabel('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
       ];
     case 'mistake':
       return [
         folderErrorText(finding.mistake),
-        finding.mistake.next ?? `Correct it there; ${userKey('open-file', 'o')} opens the file.`,
+        finding.mistake.next ?? `Correct it there; ${actionKeyLabel('open-file', 'o')} opens the file.`,
       ];
     case 'note':
       return [folderErrorText(finding.note), finding.note.next];
@@ -204,7 +204,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
   return [
     ...folder.mistakes.map((mistake) => toDriftRow({ kind: 'mistake', mistake })),
     ...nodeRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
-    ...sharedDifferences(nodes, addresses).map(
+    ...groupDifferences(nodes, addresses).map(
       ({ key, difference, addresses: own }): DriftRow => ({
         key,
         finding: { kind: 'difference', difference },
@@ -238,5 +238,5 @@ export function driftCountsText({ nodes }: DriftState, addresses: readonly strin
   const counts = [...Map.groupBy(labels, (label) => label)].map(([label, same]) =>
     same.length === 1 && label === 'differ' ? '1 differs' : `${same.length} ${label}`,
   );
-  return `${counted(addresses.length, 'node')}: ${counts.join(', ')}`;
+  return `${pluralize(addresses.length, 'node')}: ${counts.join(', ')}`;
 }

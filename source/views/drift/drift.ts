@@ -1,21 +1,21 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { type Assignments, assignmentLines, configSnippetLines } from '../../domain/drift/assignment.ts';
-import { type Difference, type KeyStep, placeText } from '../../domain/drift/difference.ts';
+import { assignmentLines, configSnippetLines, type PatchAssignments } from '../../domain/drift/assignment.ts';
+import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
-  type FolderPlace,
+  type FolderLocation,
   type FolderView,
+  findDifferenceLocation,
   getDriftStatus,
   getUntrustedCommand,
-  placeIn,
-  sharedDifferences,
+  groupDifferences,
 } from '../../domain/drift/drift-state.ts';
 import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { counted, formatShortList } from '../../domain/words.ts';
+import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -91,7 +91,7 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
         ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
-      return [...programDetails(folder), textDetail(`Press ${userKey('allow', 't')} to allow it.`)];
+      return [...programDetails(folder), textDetail(`Press ${actionKeyLabel('allow', 't')} to allow it.`)];
   }
 }
 
@@ -107,7 +107,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
     ];
   }
   const done = addresses.filter((address) => (nodes[address]?.kind ?? 'reading') !== 'reading');
-  const count = counted(addresses.length, 'node');
+  const count = pluralize(addresses.length, 'node');
   if (done.length < addresses.length) {
     return [textDetail(`… comparing: ${done.length} of ${count} done, no difference so far`, 'dim')];
   }
@@ -127,8 +127,8 @@ function oldFormText({ oldForm }: DriftState): string | null {
   const how =
     files === 0
       ? `to see what to write there, run: ${talosTuiLine('convert', '--dry-run')}`
-      : `press ${userKey('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
-  return `▲ ${counted(files || byHand, 'file')} in the pre-1.14 form: ${how}`;
+      : `press ${actionKeyLabel('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
+  return `▲ ${pluralize(files || byHand, 'file')} in the pre-1.14 form: ${how}`;
 }
 
 function remarks({ own }: DriftInput): readonly Detail[] {
@@ -146,19 +146,24 @@ function remarks({ own }: DriftInput): readonly Detail[] {
     ),
     ...(given.length === 0 ? [] : [textDetail(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
-      ? [textDetail(`▲ press ${userKey('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
+      ? [
+          textDetail(
+            `▲ press ${actionKeyLabel('assign-patches', 'P')} to confirm which nodes get which patch`,
+            'warning',
+          ),
+        ]
       : []),
     ...(asks
       ? [
           textDetail(
-            `▲ only partly compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`,
+            `▲ only partly compared: press ${actionKeyLabel('allow', 't')} to allow ${asks[0]} for the rest`,
             'warning',
           ),
         ]
       : []),
     ...(mistakes.length === 0
       ? []
-      : [textDetail(`✖ ${counted(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
+      : [textDetail(`✖ ${pluralize(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
   ];
 }
 
@@ -175,10 +180,10 @@ const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]):
   );
 
 /** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
-const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], one: Difference): string =>
+const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], one: ConfigDifference): string =>
   filesText(
     addresses.flatMap((address) => {
-      const place = placeIn(nodes[address], one);
+      const place = findDifferenceLocation(nodes[address], one);
       return place ? `${place.file}:${place.line}` : [];
     }),
   );
@@ -189,13 +194,13 @@ const valueDetail = (label: string, value: unknown): Detail =>
     : { label, text: valueLines(value).join('\n'), kind: 'value' };
 
 const getNodeTalosVersion = (node: NodeRecord | undefined): string | null =>
-  node ? (lastValue(node.facts.version)?.talosVersion ?? null) : null;
+  node ? (getLastValue(node.facts.version)?.talosVersion ?? null) : null;
 
 /** @param file - the fallback if the value's location is unknown; empty if the file is named elsewhere */
 function differenceDetails(
   { own, cluster }: DriftInput,
   addresses: readonly string[],
-  one: Difference,
+  one: ConfigDifference,
   file: string,
 ): readonly Detail[] {
   const place = sourceLocationsText(own, addresses, one) || file;
@@ -269,7 +274,7 @@ const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): s
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedRows(input: DriftInput): readonly SheetRow[] {
-  const shared = sharedDifferences(input.own.nodes, input.nodes);
+  const shared = groupDifferences(input.own.nodes, input.nodes);
   return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
     const addresses = same[0]?.addresses ?? [];
     const title = `${nodeNamesText(input, addresses)} (${comparedFilesText(input.own, addresses)})`;
@@ -277,7 +282,7 @@ function groupedRows(input: DriftInput): readonly SheetRow[] {
       { key, cells: [title] },
       ...same.map(({ key: own, difference }) => ({
         key: own,
-        cells: [sanitizeLine(placeText(difference))],
+        cells: [sanitizeLine(formatConfigLocation(difference))],
         depth: 1,
         details: () => differenceDetails(input, addresses, difference, ''),
       })),
@@ -285,12 +290,12 @@ function groupedRows(input: DriftInput): readonly SheetRow[] {
   });
 }
 
-const stepText = (step: KeyStep): string => (typeof step === 'string' ? step : step.label);
+const stepText = (step: KeyPathSegment): string => (typeof step === 'string' ? step : step.label);
 
-function differenceJson(one: Difference, talos: string | null, from: FolderPlace | null | undefined): object {
+function differenceJson(one: ConfigDifference, talos: string | null, from: FolderLocation | null | undefined): object {
   const { kind, name, path, folder, node, isSecret } = one;
   return {
-    place: placeText(one),
+    place: formatConfigLocation(one),
     kind,
     name,
     path: path.map(stepText),
@@ -308,7 +313,7 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
   const isRead = comparison?.kind === 'compared';
   return {
     address: node.address,
-    hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
+    hostname: getLastValue(node.facts.hostname) ?? node.announced.hostname,
     state: getDriftStatus(comparison),
     files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
@@ -356,7 +361,7 @@ function folderJson(folder: FolderView): object | null {
 const howToName = 'set it with --folder PATH, or configDirectory in config.json';
 
 /** A script cannot be prompted, so the warning gives the lines to add to config.json. */
-function unconfirmed(folder: string, assignments: Assignments | undefined): readonly string[] {
+function unconfirmed(folder: string, assignments: PatchAssignments | undefined): readonly string[] {
   if (!assignments || assignments.isConfirmed) return [];
   const { patches } = assignments;
   const lines = [
@@ -397,7 +402,7 @@ function warnings({ own: { folder } }: DriftInput): readonly string[] {
   }
 }
 
-const clusterNameText = (cluster: ClusterState): string => lastValue(cluster.clusterName) ?? cluster.context;
+const clusterNameText = (cluster: ClusterState): string => getLastValue(cluster.clusterName) ?? cluster.context;
 
 /** As with `diff`, a failure to compare takes precedence over a difference. */
 function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {

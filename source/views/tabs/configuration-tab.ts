@@ -1,10 +1,10 @@
-import { type Difference, type KeyStep, pathText } from '../../domain/drift/difference.ts';
+import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ConfigurationText } from '../../domain/tabs/secrets.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
 import type { Detail, SheetRow } from '../sheet.ts';
@@ -14,19 +14,19 @@ import { want, wantedKey } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 /** Line numbers start at 1. */
-type Marks = ReadonlyMap<number, readonly Difference[]>;
+type Marks = ReadonlyMap<number, readonly ConfigDifference[]>;
 
 /** The text is parsed only once, however often it is marked. */
 const getLineFinder = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
 
 /** A list entry is matched by its value, or else by the field that identifies it. */
-function toFinderStep(step: KeyStep, isLast: boolean, node: unknown): string | { readonly text: string } {
+function toFinderStep(step: KeyPathSegment, isLast: boolean, node: unknown): string | { readonly text: string } {
   if (typeof step === 'string') return step;
   return { text: isLast && typeof node !== 'object' ? String(node) : step.label };
 }
 
 /** A setting that is missing on the node has no line, so its difference goes on its parent's line. */
-function groupDifferencesByLine(lines: readonly string[], differences: readonly Difference[]): Marks {
+function groupDifferencesByLine(lines: readonly string[], differences: readonly ConfigDifference[]): Marks {
   const located = differences.flatMap((difference) => {
     const { kind, path, node } = difference;
     if (kind === 'running') return [];
@@ -46,7 +46,7 @@ function groupDifferencesByLine(lines: readonly string[], differences: readonly 
 /** The folder's value is truncated to this width, because the configuration line matters more. */
 const maxValueWidth = 20;
 
-function markText(differences: readonly Difference[]): string {
+function markText(differences: readonly ConfigDifference[]): string {
   const [first, ...others] = differences;
   if (!first) return '';
   if (others.length > 0) return `▲ ${differences.length} differ`;
@@ -55,14 +55,14 @@ function markText(differences: readonly Difference[]): string {
   return `▲ folder: ${shortValues(first.folder, first.node, maxValueWidth)[0]}`;
 }
 
-function markDetails(differences: readonly Difference[], talosVersion: string | null): readonly Detail[] {
+function markDetails(differences: readonly ConfigDifference[], talosVersion: string | null): readonly Detail[] {
   return differences.flatMap((difference) => [
     {
       label: 'folder',
       text:
         difference.folder === undefined
-          ? `does not have ${pathText(difference.path)}`
-          : `${pathText(difference.path)}: ${valueText(difference.folder)}`,
+          ? `does not have ${formatKeyPath(difference.path)}`
+          : `${formatKeyPath(difference.path)}: ${valueText(difference.folder)}`,
       tone: 'warning',
     },
     { label: 'meaning', text: explainDifference(difference, talosVersion).join('; ') },
@@ -77,33 +77,33 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (pending !== null) return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
   if (differences.length === 0)
     return comparison.isPart ? ', partly compared with the folder' : ', same as in the folder';
-  return `, ${counted(differences.length, 'difference')} from the folder: ${userKey('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
+  return `, ${pluralize(differences.length, 'difference')} from the folder: ${actionKeyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 
 const secretsHidden: Detail = {
   label: null,
   get text() {
-    return `secrets and comments are hidden; ${userKey('secrets', 'v')} shows them`;
+    return `secrets and comments are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
   },
   tone: 'dim',
 };
 const secretsShown: Detail = {
   label: null,
   get text() {
-    return `▲ secrets are visible; ${userKey('secrets', 'v')} hides them`;
+    return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
   },
   tone: 'warning',
 };
 const notReadable: Detail = {
   label: null,
   get text() {
-    return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${userKey('secrets', 'v')} shows everything`;
+    return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${actionKeyLabel('secrets', 'v')} shows everything`;
   },
   tone: 'warning',
 };
 
 function shownLines({ choices, read }: TabInput): readonly string[] {
-  const configuration = lastValue(read('machineConfiguration').loaded);
+  const configuration = getLastValue(read('machineConfiguration').loaded);
   if (configuration === null) return [];
   return choices.configuration.showsSecrets ? configuration.whole : (configuration.hidden ?? []);
 }
@@ -120,7 +120,7 @@ function marksOfTab({ comparison }: TabInput, lines: readonly string[]): Marks {
   return groupDifferencesByLine(lines, comparison.drift.differences);
 }
 
-function marked(row: SheetRow, differences: readonly Difference[], talosVersion: string | null): SheetRow {
+function marked(row: SheetRow, differences: readonly ConfigDifference[], talosVersion: string | null): SheetRow {
   if (differences.length === 0) return { ...row, cells: [...row.cells, ''] };
   return {
     ...row,
@@ -141,8 +141,8 @@ export const configurationTab: TabDefinition = {
     const lines = shownLines(input);
     const marks = marksOfTab(input, lines);
     const rows = yamlRows(lines);
-    const version = lastValue(node.facts.version)?.talosVersion ?? null;
-    const configuration = lastValue(read('machineConfiguration').loaded);
+    const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+    const configuration = getLastValue(read('machineConfiguration').loaded);
     return {
       summary:
         configuration === null

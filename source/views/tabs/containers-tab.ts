@@ -1,26 +1,26 @@
-import { bytesText } from '../../domain/bytes.ts';
+import { formatBytes } from '../../domain/bytes.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
-import { getLoadError, lastValue, loading } from '../../domain/loaded.ts';
-import { containerParts } from '../../domain/logs/source.ts';
-import { roleOfNode } from '../../domain/node.ts';
+import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
+import { parseContainerId } from '../../domain/logs/source.ts';
+import { getNodeRole } from '../../domain/node.ts';
 import {
   type Container,
-  type ContainerUse,
-  containerShares,
-  emptyPods,
+  type ContainerUsage,
+  findSandboxOnlyPods,
   formatContainerStatus,
-  isRunning,
+  getContainerCpuPercents,
+  isContainerRunning,
   type StaticPod,
 } from '../../domain/tabs/containers.ts';
 import {
+  buildNodePods,
   type ContainerReport,
+  getPodUsages,
   type NodePod,
-  nodePods,
-  type PodSort,
-  podUses,
+  type PodSortKey,
   sumContainerReports,
 } from '../../domain/tabs/pods.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
@@ -45,16 +45,16 @@ const reportColumns: readonly SheetColumn[] = [
 ];
 
 interface Uses {
-  readonly byId: ReadonlyMap<string, ContainerUse>;
+  readonly byId: ReadonlyMap<string, ContainerUsage>;
   /** CPU shares are in percent of one CPU. */
   readonly shares: ReadonlyMap<string, number>;
 }
 
-function buildUsageIndex(reading: PartReading<readonly ContainerUse[]>): Uses {
+function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): Uses {
   const two = getLastTwoReadings(reading);
   return {
-    byId: new Map((lastValue(reading.loaded) ?? []).map((use) => [use.id, use])),
-    shares: two === null ? new Map() : containerShares(two),
+    byId: new Map((getLastValue(reading.loaded) ?? []).map((use) => [use.id, use])),
+    shares: two === null ? new Map() : getContainerCpuPercents(two),
   };
 }
 
@@ -82,9 +82,9 @@ function containerRow(container: Container, kind: 'pod' | 'talos', use: Figures,
   const isPod = kind === 'pod' && !isInPod;
   const image = isPod ? '' : container.image;
   const share = use.cpuPercent == null ? unknown : `${use.cpuPercent.toFixed(1)} %`;
-  const memory = use.memoryBytes === undefined ? unknown : bytesText(use.memoryBytes);
-  const isWell = isRunning(container) && !problem;
-  const statusLabel = (isRunning(container) && problem) || formatContainerStatus(status);
+  const memory = use.memoryBytes === undefined ? unknown : formatBytes(use.memoryBytes);
+  const isWell = isContainerRunning(container) && !problem;
+  const statusLabel = (isContainerRunning(container) && problem) || formatContainerStatus(status);
   return {
     key: `${kind}:${id}`,
     cells: [
@@ -111,11 +111,11 @@ function containerRow(container: Container, kind: 'pod' | 'talos', use: Figures,
 
 function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
   const { restarts, lastExitReason: lastEnd, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
-  const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
+  const limit = memoryLimitBytes === null ? unknown : formatBytes(memoryLimitBytes);
   const wasKilled = lastEnd === 'OOMKilled';
   const isKnown = containers.length > 0;
   const limits = [
-    ...(cpuLimitCores === null ? [] : [`CPU ${counted(cpuLimitCores, 'core')}`]),
+    ...(cpuLimitCores === null ? [] : [`CPU ${pluralize(cpuLimitCores, 'core')}`]),
     ...(memoryLimitBytes === null ? [] : [`memory ${limit}`]),
   ];
   const last = lastEnd === null ? '' : `; last exit: ${lastEnd}`;
@@ -141,9 +141,9 @@ function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boo
     const details = () => [{ label: 'status', text: 'never started: it has no sandbox on this node' }];
     return [withReport({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
   }
-  const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
+  const problem = findSandboxOnlyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
   return rows.map((one) => {
-    const { container } = containerParts(one.id);
+    const { container } = parseContainerId(one.id);
     const row = one.isInPod
       ? containerRow(one, 'pod', getUsageFigures(one.id, uses))
       : containerRow(one, 'pod', use ?? {}, problem);
@@ -182,13 +182,13 @@ const staticPodColumns: readonly SheetColumn[] = [
 ];
 
 /** A list that has not been read is null, and is left out of the summary. */
-function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSort): string {
+function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSortKey): string {
   const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
-  const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isRunning(one)).length;
+  const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isContainerRunning(one)).length;
   const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
   const phrases = [
-    pods && `${counted(pods.length, 'pod')}, ${counted(inPods.length, 'container')}`,
-    own && counted(own.length, 'Talos container'),
+    pods && `${pluralize(pods.length, 'pod')}, ${pluralize(inPods.length, 'container')}`,
+    own && pluralize(own.length, 'Talos container'),
     notRunning > 0 && `${notRunning} not running`,
     pending > 0 && `${pending} never started`,
     sort !== 'name' && `by ${sort === 'cpu' ? 'CPU' : sort}`,
@@ -201,17 +201,19 @@ export const containersTab: TabDefinition = {
   hasRates: true,
   parts: () => [want('pods'), want('podStats'), want('staticPods'), want('talosContainers'), want('talosStats')],
   sheet({ read, node, cluster, choices }) {
-    const reportedPods = lastValue(read('pods').loaded);
-    const reportedTalos = lastValue(read('talosContainers').loaded);
+    const reportedPods = getLastValue(read('pods').loaded);
+    const reportedTalos = getLastValue(read('talosContainers').loaded);
     const [pods, own] = [reportedPods ?? [], reportedTalos ?? []];
-    const staticPods = lastValue(read('staticPods').loaded) ?? [];
+    const staticPods = getLastValue(read('staticPods').loaded) ?? [];
     const [uses, ownUses] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
-    const { podReports = loading } = cluster;
-    const reports = (lastValue(podReports) ?? []).filter((one) => one.node === getKubernetesName(node));
-    const hasReports = lastValue(podReports) !== null;
+    const { podReports = loadingState } = cluster;
+    const reports = (getLastValue(podReports) ?? []).filter((one) => one.node === getKubernetesName(node));
+    const hasReports = getLastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
-    const all = reportedPods ? nodePods(pods, podUses([...uses.byId.values()], uses.shares), reports, sort) : [];
+    const all = reportedPods
+      ? buildNodePods(pods, getPodUsages([...uses.byId.values()], uses.shares), reports, sort)
+      : [];
     const sections: readonly Section[] = [
       {
         key: 'pods',
@@ -227,7 +229,7 @@ export const containersTab: TabDefinition = {
         columns: staticPodColumns,
         rows: staticPods.map(staticPodRow),
         from: [wantedKey('staticPods')],
-        none: noStaticPods[roleOfNode(node) ?? 'unknown'],
+        none: noStaticPods[getNodeRole(node) ?? 'unknown'],
       },
       {
         key: 'talos',

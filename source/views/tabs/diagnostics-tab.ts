@@ -1,17 +1,17 @@
-import { timeSince } from '../../domain/age.ts';
-import { apiServerCheck } from '../../domain/doctor/api-server.ts';
-import { checksOfNode } from '../../domain/doctor/diagnose.ts';
+import { formatTimeSince } from '../../domain/age.ts';
+import { checkApiServer } from '../../domain/doctor/api-server.ts';
+import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
 import {
   buildCheckIfFound,
-  byGravity,
   collectFindings,
-  evidenceFor,
+  compareBySeverity,
   formatReadCommand,
+  listEvidence,
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
-import { isSilent } from '../../domain/node.ts';
-import { counted } from '../../domain/words.ts';
+import { isUnresponsive } from '../../domain/node.ts';
+import { pluralize } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { getFindingStyle, gravestSign } from '../finding-signs.ts';
@@ -22,7 +22,7 @@ import { want, wantedKey } from './wanted.ts';
 const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
 const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
-  ...checksOfNode({
+  ...runBasicNodeChecks({
     node,
     now,
     // The cast is safe, because each part holds the value of the same name.
@@ -30,7 +30,7 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
   }),
-  ...apiServerCheck({ node }),
+  ...checkApiServer({ node }),
 ];
 
 /** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
@@ -56,7 +56,7 @@ const supersedingKeyByKey: Readonly<Record<string, string>> = {
 function listDistinctProblems(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
   const all = collectFindings(checks);
   const keys = new Set(all.map(({ key }) => key));
-  return all.filter(({ key }) => !keys.has(supersedingKeyByKey[key] ?? '')).toSorted(byGravity);
+  return all.filter(({ key }) => !keys.has(supersedingKeyByKey[key] ?? '')).toSorted(compareBySeverity);
 }
 
 /** Returns e.g. "kubelet log" or "disks". */
@@ -75,8 +75,8 @@ export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, 
       kind: 'value',
     }),
   ),
-  ...(since == null ? [] : [{ label: 'since', text: `${timeSince(since, now)} ago` }]),
-  ...evidenceFor(finding),
+  ...(since == null ? [] : [{ label: 'since', text: `${formatTimeSince(since, now)} ago` }]),
+  ...listEvidence(finding),
   ...(finding.command === undefined
     ? []
     : [{ label: 'read from', text: formatReadCommand(finding) ?? '', kind: 'value' } as const]),
@@ -100,12 +100,12 @@ type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
 function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
-  if (wrong > 0) return { ...gravestSign(findings), text: `${counted(wrong, 'problem')}${age}` };
+  if (wrong > 0) return { ...gravestSign(findings), text: `${pluralize(wrong, 'problem')}${age}` };
   if (fine !== null)
     return state === 'not read' && error === null
       ? { glyph: '–', text: fine, tone: 'dim' }
       : { glyph: '✔', text: `${fine}${age}`, tone: error === null ? 'good' : 'dim' };
-  if (isSilent(input.node)) return { glyph: '–', text: 'the node is not responding', tone: 'dim' };
+  if (isUnresponsive(input.node)) return { glyph: '–', text: 'the node is not responding', tone: 'dim' };
   if (error?.kind === 'permission') return { glyph: '–', text: `not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { glyph: '–', text: error.message, tone: 'dim' };
   return error === null
@@ -142,7 +142,7 @@ const nothing = 'no problems found';
 function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
   const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
   const count = (wanted: DoctorCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
-  const all = counted(checks.length, 'check');
+  const all = pluralize(checks.length, 'check');
   const [reading, unread] = [count('reading'), count('not read')];
   const rest = [
     ...(reading === 0 ? [] : [`${reading} of ${all} still running`]),
@@ -150,7 +150,7 @@ function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFindi
   ];
   if (wrong === 0 && count('read') === 0) return ['no data', ...rest].join('; ');
   const fine = rest.length === 0 ? nothing : `${nothing} in the available data`;
-  return [wrong === 0 ? fine : counted(wrong, 'problem'), ...rest].join('; ');
+  return [wrong === 0 ? fine : pluralize(wrong, 'problem'), ...rest].join('; ');
 }
 
 /** This tab shows the machine's problems from every source, and the checks behind them. */

@@ -1,18 +1,18 @@
-import { bytesText } from '../../domain/bytes.ts';
+import { formatBytes } from '../../domain/bytes.ts';
 import {
   type DiskHealth,
   type DiskView,
   type DiskVolume,
-  isTroubled,
-  unpartitioned,
+  getUnpartitionedBytes,
+  hasVolumeProblem,
   type VolumeStatus,
 } from '../../domain/disks.ts';
-import type { FileSystem, Fullness } from '../../domain/file-systems.ts';
+import type { FileSystem, FullnessLevel } from '../../domain/file-systems.ts';
 import { joinFirst } from '../../domain/words.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { shortHashes, unknown } from '../words.ts';
 
-export const sizeText = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
+export const sizeText = (bytes: number | null): string => (bytes === null ? unknown : formatBytes(bytes));
 
 interface Mark {
   readonly glyph: string;
@@ -20,7 +20,7 @@ interface Mark {
   readonly tone: SheetTone;
 }
 
-export const marksOfFullness: Readonly<Record<NonNullable<Fullness>, Mark>> = {
+export const marksOfFullness: Readonly<Record<NonNullable<FullnessLevel>, Mark>> = {
   filling: { glyph: '▲', words: 'is filling up', tone: 'warning' },
   full: { glyph: '✖', words: 'is nearly full', tone: 'bad' },
 };
@@ -85,7 +85,7 @@ function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: D
 
 function diskDetails(disk: DiskView, noVolumesReason: string): readonly Detail[] {
   const { path, bytes, model, serial, wwid, busPath, volumes } = disk;
-  const free = unpartitioned(disk);
+  const free = getUnpartitionedBytes(disk);
   return [
     { label: 'disk', text: `${path}, ${sizeText(bytes)}, ${typeText(disk)}` },
     ...optionalDetail('health', disk.health ? healthText(disk.health) : null),
@@ -200,7 +200,7 @@ function volumeStatusDetails(volume: VolumeStatus): readonly Detail[] {
 
 function volumeStatusRow(volume: VolumeStatus): SheetRow {
   const { name, phase, type, path, bytes, error } = volume;
-  const isWell = !isTroubled(volume);
+  const isWell = !hasVolumeProblem(volume);
   return {
     key: `volume ${name}`,
     cells: [
@@ -218,6 +218,6 @@ function volumeStatusRow(volume: VolumeStatus): SheetRow {
 
 /** Volumes with problems come first, then volumes on a disk, then directories. */
 export function volumeRows(volumes: readonly VolumeStatus[]): readonly SheetRow[] {
-  const rank = (volume: VolumeStatus): number => (isTroubled(volume) ? 0 : volume.path === null ? 2 : 1);
+  const rank = (volume: VolumeStatus): number => (hasVolumeProblem(volume) ? 0 : volume.path === null ? 2 : 1);
   return volumes.toSorted((a, b) => rank(a) - rank(b)).map(volumeStatusRow);
 }

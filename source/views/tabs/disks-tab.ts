@@ -1,9 +1,15 @@
-import { type DiskView, isNeverThere, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
+import {
+  buildDiskViews,
+  type DiskView,
+  hasVolumeProblem,
+  isContainerMetaVolume,
+  type VolumeStatus,
+} from '../../domain/disks.ts';
 import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/file-systems.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { explainMissingValue } from '../words.ts';
 import {
@@ -66,17 +72,19 @@ interface StorageData {
 }
 
 function getStorageData({ read, node }: TabInput): StorageData {
-  const mounts = lastValue(read('mounts').loaded);
-  const table = lastValue(read('diskTable').loaded);
-  const disks = lastValue(read('disks').loaded) ?? table?.disks ?? null;
+  const mounts = getLastValue(read('mounts').loaded);
+  const table = getLastValue(read('diskTable').loaded);
+  const disks = getLastValue(read('disks').loaded) ?? table?.disks ?? null;
   const volumes =
-    lastValue(read('volumes').loaded)?.filter((one) => !(isTroubled(one) && isNeverThere(node, one))) ?? null;
+    getLastValue(read('volumes').loaded)?.filter(
+      (one) => !(hasVolumeProblem(one) && isContainerMetaVolume(node, one)),
+    ) ?? null;
   const fileSystems = mounts && listFileSystems(mounts);
-  const systemDisk = lastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;
-  const partitions = lastValue(read('partitions').loaded);
-  const health = lastValue(read('diskHealth').loaded);
+  const systemDisk = getLastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;
+  const partitions = getLastValue(read('partitions').loaded);
+  const health = getLastValue(read('diskHealth').loaded);
   return {
-    disks: disks && viewDisks({ disks, systemDisk, partitions, volumes, fileSystems, health }),
+    disks: disks && buildDiskViews({ disks, systemDisk, partitions, volumes, fileSystems, health }),
     volumes,
     fileSystems,
   };
@@ -87,10 +95,10 @@ const asTable = [want('diskTable')];
 
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
 function diskParts(node: NodeRecord | null): readonly PartRequest[] {
-  const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
-  const hasResources = isFrom('1.8', version);
+  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
+  const hasResources = isAtLeastMinor('1.8', version);
   if (hasResources === null) return [...asResources, ...asTable];
-  if (isFrom('1.15', version)) return [...asResources, want('diskHealth')];
+  if (isAtLeastMinor('1.15', version)) return [...asResources, want('diskHealth')];
   return hasResources ? asResources : asTable;
 }
 
@@ -99,7 +107,7 @@ function summaryText({ disks, fileSystems }: StorageData): string {
   // Skip composed devices, which have no space of their own, and drives without a medium.
   const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
   const total = real.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
-  const own = disks === null ? [] : [`${counted(real.length, 'disk')}, ${sizeText(total)}`];
+  const own = disks === null ? [] : [`${pluralize(real.length, 'disk')}, ${sizeText(total)}`];
   const ephemeral = fileSystems?.find(({ places }) => places[0] === '/var');
   const room = ephemeral ? [`/var ${percentText(ephemeral)} used, ${roomText(ephemeral)}`] : [];
   return [...own, ...room].join(' · ') || 'disks';
@@ -136,7 +144,7 @@ function volumeProblemNote(volume: VolumeStatus): Detail {
 function storageProblemNotes({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
-  const troubled = (volumes ?? []).filter(isTroubled).map(volumeProblemNote);
+  const troubled = (volumes ?? []).filter(hasVolumeProblem).map(volumeProblemNote);
   return [
     ...failing.slice(0, maxNotesPerKind),
     ...filling.slice(0, maxNotesPerKind),
@@ -194,6 +202,6 @@ export const disksTab: TabDefinition = {
   },
   json(input) {
     const { disks, volumes, fileSystems } = getStorageData(input);
-    return { disks, troubledVolumes: volumes?.filter(isTroubled) ?? null, volumes, mounts: fileSystems };
+    return { disks, troubledVolumes: volumes?.filter(hasVolumeProblem) ?? null, volumes, mounts: fileSystems };
   },
 };

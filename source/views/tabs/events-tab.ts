@@ -1,5 +1,5 @@
-import { getLoadError, isNotAllowed, lastValue } from '../../domain/loaded.ts';
-import { eventKind, eventWeight, type MachineEvent } from '../../domain/tabs/events.ts';
+import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
+import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
 import { momentText } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
@@ -16,11 +16,11 @@ const glyphs = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
 
 function eventRow(event: MachineEvent, now: number): SheetRow {
   const { id, at, kind, subject, message } = event;
-  const weight = eventWeight(event);
+  const weight = getEventSeverity(event);
   return {
     key: id,
-    title: `${eventKind(event)} ${subject}`,
-    cells: [momentText(at, now), eventKind(event), subject, glyphs[weight] + message],
+    title: `${formatEventKind(event)} ${subject}`,
+    cells: [momentText(at, now), formatEventKind(event), subject, glyphs[weight] + message],
     tone: weight,
     words: kind,
     details: () => [
@@ -36,7 +36,7 @@ export const eventsTab: TabDefinition = {
   parts: () => [want('events')],
   sheet({ read, now }) {
     const { loaded } = read('events');
-    const reported = lastValue(loaded);
+    const reported = getLastValue(loaded);
     const events = reported?.events ?? [];
     // Without permission there is no retry, and the empty table already says why.
     const isBroken = getLoadError(loaded) !== null && !isNotAllowed(loaded);
@@ -65,7 +65,7 @@ export const eventsTab: TabDefinition = {
     };
   },
   json({ read }) {
-    const reported = lastValue(read('events').loaded);
+    const reported = getLastValue(read('events').loaded);
     return { events: reported && !reported.notUnderstood ? reported.events : null };
   },
 };

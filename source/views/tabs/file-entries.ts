@@ -1,15 +1,15 @@
-import { bytesText } from '../../domain/bytes.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import {
   extractFolderUsage,
   type FileEntry,
   type FileKind,
   type FolderUsage,
+  joinFolderPath,
   mayHoldSecrets,
-  pathFrom,
-  pathIn,
+  resolveTypedPath,
   type SizedEntry,
-  sortEntries,
+  sortFileEntries,
 } from '../../domain/tabs/files.ts';
 import type { Detail } from '../sheet.ts';
 import { clockTime, formatLocalDate, unknown } from '../words.ts';
@@ -50,7 +50,7 @@ export function findOpenEntryBlocker({ isWhole, kind }: FileEntry): string | nul
 
 /** Returns the path that Enter opens. Links are followed, so that users see their target. */
 export const pathOfEntry = (folder: string, { name, target }: FileEntry): string =>
-  target === null ? pathIn(folder, name) : pathFrom(folder, target);
+  target === null ? joinFolderPath(folder, name) : resolveTypedPath(folder, target);
 
 const enterKeyHint = (entry: FileEntry, path: string): string => {
   const blocker = findOpenEntryBlocker(entry);
@@ -77,7 +77,7 @@ export function entryDetails(
       text: `${fileKindLabels[entry.kind]}, ${mode}, user ${userId}, group ${groupId}`,
     },
     ...(target === null ? [] : [{ label: 'points to', text: target }]),
-    ...(bytes === null ? [] : [{ label: 'size', text: `${bytesText(bytes)}${exact(bytes)}` }]),
+    ...(bytes === null ? [] : [{ label: 'size', text: `${formatBytes(bytes)}${exact(bytes)}` }]),
     ...inside,
     { label: 'changed', text: modifiedText(modifiedAt) },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
@@ -88,7 +88,7 @@ export function entryDetails(
 /** Takes a directory's usage from its own reading or a parent's. Returns null until that has been read. */
 export function shownUsage({ choices, read }: TabInput, path = choices.files.path): FolderUsage | null {
   const measured = choices.files.measured ?? choices.files.path;
-  const usage = lastValue(read('usage', [measured]).loaded);
+  const usage = getLastValue(read('usage', [measured]).loaded);
   return usage && extractFolderUsage(usage, measured, path);
 }
 
@@ -96,9 +96,9 @@ export function shownUsage({ choices, read }: TabInput, path = choices.files.pat
 export function sizedEntries(input: TabInput): readonly SizedEntry[] {
   const { path, mode, sort } = input.choices.files;
   const known = mode === 'usage' ? shownUsage(input)?.folders : undefined;
-  const sized = (lastValue(input.read('list', [path]).loaded)?.entries ?? []).map((entry) => ({
+  const sized = (getLastValue(input.read('list', [path]).loaded)?.entries ?? []).map((entry) => ({
     entry,
     bytes: entry.kind === 'file' ? entry.bytes : (known?.get(entry.name) ?? null),
   }));
-  return sortEntries(sized, sort);
+  return sortFileEntries(sized, sort);
 }

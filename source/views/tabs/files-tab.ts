@@ -1,12 +1,12 @@
-import { bytesText } from '../../domain/bytes.ts';
+import { formatBytes } from '../../domain/bytes.ts';
 import { listFileSystems, type Mount } from '../../domain/file-systems.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import {
   type FileEntry,
-  type FileSort,
+  type FileSortKey,
   type FolderUsage,
   findMountForPath,
-  pathIn,
+  joinFolderPath,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
 import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
@@ -33,10 +33,10 @@ function entryJson({ entry, bytes }: SizedEntry): unknown {
 function filesJson(input: TabInput): unknown {
   const { choices, read } = input;
   const { path, mode } = choices.files;
-  const isRead = lastValue(read('list', [path]).loaded) !== null;
+  const isRead = getLastValue(read('list', [path]).loaded) !== null;
   const listing = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
   if (mode === 'list') return listing;
-  const disk = findMountForPath(path, lastValue(read('mounts').loaded) ?? []);
+  const disk = findMountForPath(path, getLastValue(read('mounts').loaded) ?? []);
   return { ...listing, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
 }
 
@@ -49,7 +49,7 @@ const folderColumns: readonly SheetColumn[] = [
   { title: 'GID', align: 'right', dropOrder: 4 },
 ];
 
-const sortLabels: Readonly<Record<FileSort, string>> = {
+const sortLabels: Readonly<Record<FileSortKey, string>> = {
   name: 'by name',
   size: 'largest first',
   time: 'newest first',
@@ -61,7 +61,7 @@ function folderRow(path: string, { entry, bytes }: SizedEntry, at: number): Shee
     key: keyOfEntry(entry, at),
     cells: [
       nameText(entry),
-      bytes === null ? unknown : bytesText(bytes),
+      bytes === null ? unknown : formatBytes(bytes),
       modifiedText(modifiedAt),
       mode,
       String(userId),
@@ -84,10 +84,11 @@ const notAll: Detail = {
 function folderSheet(input: TabInput): Sheet {
   const { choices, read } = input;
   const { path, sort } = choices.files;
-  const folder = lastValue(read('list', [path]).loaded);
+  const folder = getLastValue(read('list', [path]).loaded);
   const entries = folder?.entries ?? [];
   // If the path is not a directory, its only entry is the path itself.
-  const getEntryPath = ({ name }: FileEntry): string => (folder?.isFolder === false ? path : pathIn(path, name));
+  const getEntryPath = ({ name }: FileEntry): string =>
+    folder?.isFolder === false ? path : joinFolderPath(path, name);
   const words =
     folder === null
       ? [path]
@@ -144,19 +145,19 @@ function insideDetails(input: TabInput, path: string): readonly Detail[] {
   const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, maxListedSubfolders);
   return largest.map(([name, bytes], at) => ({
     label: at === 0 ? 'holds' : '',
-    text: `${bytesText(bytes)} in ${name}/`,
+    text: `${formatBytes(bytes)} in ${name}/`,
   }));
 }
 
 function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { usage, mount }: Shown): SheetRow {
   const share = toPercent(bytes, usage?.totalBytes);
   const isFolder = entry.kind === 'folder';
-  const path = pathIn(input.choices.files.path, entry.name);
+  const path = joinFolderPath(input.choices.files.path, entry.name);
   return {
     key: keyOfEntry(entry, at),
     cells: [
       nameText(entry),
-      bytes !== null ? bytesText(bytes) : isFolder && usage === null ? '…' : unknown,
+      bytes !== null ? formatBytes(bytes) : isFolder && usage === null ? '…' : unknown,
       percentText(share),
       bar(share),
       percentText(toPercent(bytes, mount?.totalBytes)),
@@ -170,9 +171,9 @@ function mountNote(mount: Mount | null): readonly Detail[] {
   const [fileSystem] = mount ? listFileSystems([mount]) : [];
   const { totalBytes, availableBytes, usedPercent, fullness } = fileSystem ?? {};
   if (!totalBytes || typeof availableBytes !== 'number' || typeof usedPercent !== 'number') return [];
-  const taken = `${mount?.place}: ${percentText(usedPercent)} of ${bytesText(totalBytes)} used`;
+  const taken = `${mount?.place}: ${percentText(usedPercent)} of ${formatBytes(totalBytes)} used`;
   const mark = fullness ? marksOfFullness[fullness] : null;
-  const text = `${mark ? `${mark.glyph} ` : ''}${taken}, ${bytesText(availableBytes)} free`;
+  const text = `${mark ? `${mark.glyph} ` : ''}${taken}, ${formatBytes(availableBytes)} free`;
   return [{ label: 'disk', text, tone: mark?.tone ?? 'plain' }];
 }
 
@@ -188,16 +189,16 @@ function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
     const reason = kind === 'permission' ? 'not allowed' : 'could not be calculated';
     return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'bad' }];
   }
-  return lastValue(loaded)?.mayBeIncomplete ? [notAll] : [];
+  return getLastValue(loaded)?.mayBeIncomplete ? [notAll] : [];
 }
 
 function usageSheet(input: TabInput): Sheet {
   const { read, choices } = input;
   const { path, sort, measured } = choices.files;
   const usage = shownUsage(input);
-  const mount = findMountForPath(path, lastValue(read('mounts').loaded) ?? []);
+  const mount = findMountForPath(path, getLastValue(read('mounts').loaded) ?? []);
   const total = usage?.totalBytes ?? null;
-  const words = [path, ...(total === null ? [] : [`${bytesText(total)} total`]), sortLabels[sort]];
+  const words = [path, ...(total === null ? [] : [`${formatBytes(total)} total`]), sortLabels[sort]];
   return {
     summary: words.join(', '),
     sections: [
@@ -226,7 +227,7 @@ function listRequiredParts({ files: { path, mode, measured } }: TabChoices): rea
 
 function makeSheet(input: TabInput): Sheet {
   const { path, mode, asked } = input.choices.files;
-  const isFile = lastValue(input.read('list', [path]).loaded)?.isFolder === false;
+  const isFile = getLastValue(input.read('list', [path]).loaded)?.isFolder === false;
   const sheet = mode === 'usage' && !isFile ? usageSheet(input) : folderSheet(input);
   return asked === null ? sheet : { ...sheet, notes: [confirmSecretFileNote(asked), ...sheet.notes] };
 }

@@ -1,7 +1,13 @@
-import { bytesText } from '../../domain/bytes.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { getImageName, groupImages, type Image, type ImageSort, sortImages } from '../../domain/tabs/containers.ts';
-import { counted } from '../../domain/words.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import {
+  type ContainerImage,
+  getImageName,
+  groupImages,
+  type ImageSortKey,
+  sortImages,
+} from '../../domain/tabs/containers.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
 import { formatLocalDate, shortHashes, unknown } from '../words.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
@@ -20,27 +26,27 @@ const namespaces = {
   system: { of: 'Talos', containers: 'talosContainers' },
 } as const;
 
-const sortLabels: Readonly<Record<ImageSort, string>> = { size: 'largest first', name: 'by name' };
+const sortLabels: Readonly<Record<ImageSortKey, string>> = { size: 'largest first', name: 'by name' };
 
-function imageDetails(image: Image): readonly Detail[] {
+function imageDetails(image: ContainerImage): readonly Detail[] {
   const { names, digest, bytes, createdAt, labels, usedBy } = image;
   return [
     ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
     { label: 'digest', text: digest || unknown },
-    { label: 'size', text: `${bytes === null ? unknown : bytesText(bytes)}, compressed` },
+    { label: 'size', text: `${bytes === null ? unknown : formatBytes(bytes)}, compressed` },
     { label: 'pulled', text: formatLocalDate(createdAt) },
     ...(labels === null ? [] : [{ label: 'labels', text: labels }]),
     ...(usedBy.length === 0 ? [] : [{ label: 'used by', text: usedBy.join(', ') }]),
   ];
 }
 
-function imageRow(image: Image): SheetRow {
+function imageRow(image: ContainerImage): SheetRow {
   const { names, digest, bytes, createdAt, usedBy } = image;
   return {
     key: digest || getImageName(image),
     cells: [
       shortHashes(getImageName(image)),
-      bytes === null ? unknown : bytesText(bytes),
+      bytes === null ? unknown : formatBytes(bytes),
       usedBy.length === 0 ? '' : String(usedBy.length),
       formatLocalDate(createdAt),
     ],
@@ -49,18 +55,18 @@ function imageRow(image: Image): SheetRow {
   };
 }
 
-function getSortedImages({ read, choices }: TabInput): readonly Image[] | null {
+function getSortedImages({ read, choices }: TabInput): readonly ContainerImage[] | null {
   const { namespace, sort } = choices.images;
-  const listed = lastValue(read('images', [namespace]).loaded);
-  const containers = lastValue(read(namespaces[namespace].containers).loaded) ?? [];
+  const listed = getLastValue(read('images', [namespace]).loaded);
+  const containers = getLastValue(read(namespaces[namespace].containers).loaded) ?? [];
   return listed && sortImages(groupImages(listed, containers), sort);
 }
 
-function summaryText(images: readonly Image[] | null, { namespace, sort }: TabChoices['images']): string {
+function summaryText(images: readonly ContainerImage[] | null, { namespace, sort }: TabChoices['images']): string {
   const { of } = namespaces[namespace];
   if (images === null) return `images of ${of}, ${sortLabels[sort]}`;
   const total = images.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
-  return `${counted(images.length, 'image')} of ${of}, ${bytesText(total)}, ${sortLabels[sort]}`;
+  return `${pluralize(images.length, 'image')} of ${of}, ${formatBytes(total)}, ${sortLabels[sort]}`;
 }
 
 /** This tab shows the images pulled for Kubernetes or for Talos itself, and the containers that use them. */

@@ -1,21 +1,21 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import {
   type Connection,
   type ConnectionGroup,
-  countStates,
-  type Endpoint,
+  countSocketStates,
+  findServerPort,
+  getListeningPorts,
   groupByPeer,
   groupByPort,
+  isConnecting,
   isListening,
-  isUnanswered,
-  listenedPorts,
   type PeerGroup,
   type PortGroup,
-  type ServedPort,
-  servedPort,
+  type ServerPort,
+  type SocketEndpoint,
   sortConnections,
 } from '../../domain/tabs/connections.ts';
-import { joinFirst, listed } from '../../domain/words.ts';
+import { formatNameList, joinFirst } from '../../domain/words.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
@@ -24,11 +24,11 @@ import { type PartRequest, want, wantedKey } from './wanted.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
 export const statesText = (connections: readonly Connection[]): string =>
-  countStates(connections)
+  countSocketStates(connections)
     .map(([state, count]) => `${count} ${state}`)
     .join(', ');
 
-const endText = ({ address, port }: Endpoint): string => `${address}:${port ?? '*'}`;
+const endText = ({ address, port }: SocketEndpoint): string => `${address}:${port ?? '*'}`;
 const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
 
 const listProgramNames = (connections: readonly Connection[]): readonly string[] => [
@@ -61,7 +61,7 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
 
 function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, naming: Naming): readonly Detail[] {
   const programs = listProgramNames([...listeners, ...connections]);
-  const silent = peersText(connections.filter(isUnanswered), naming);
+  const silent = peersText(connections.filter(isConnecting), naming);
   const facts: readonly Detail[] = [
     { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${silent}`, tone: 'warning' },
     { label: 'listens on', text: listeners.map(({ local }) => endText(local)).join(', ') },
@@ -71,16 +71,16 @@ function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, n
   return facts.filter(({ text }) => text !== '');
 }
 
-const purposeText = ({ purpose, protocol, port }: ServedPort): string =>
+const purposeText = ({ purpose, protocol, port }: ServerPort): string =>
   purpose ?? `${protocol} ${port ?? 'without a port'}`;
 
 const getToneProps = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { tone: 'warning' as const });
 
-const portText = ({ protocol, port }: ServedPort): string => `${protocol} ${port ?? '*'}`;
+const portText = ({ protocol, port }: ServerPort): string => `${protocol} ${port ?? '*'}`;
 
 /** Lists the connected machines. For a port without connections, it shows whether the port is local only. */
 function peersCell({ connections, listeners }: PortGroup, names: readonly string[]): string {
-  if (connections.length > 0) return listed(names);
+  if (connections.length > 0) return formatNameList(names);
   return listeners.every(({ local }) => isLoopback(local.address)) ? 'local only' : 'nobody';
 }
 
@@ -151,7 +151,7 @@ function eachDetails(one: Connection, purpose: string | null, naming: Naming): r
   ];
 }
 
-function eachRow(one: Connection, key: string, { purpose }: ServedPort, naming: Naming): SheetRow {
+function eachRow(one: Connection, key: string, { purpose }: ServerPort, naming: Naming): SheetRow {
   const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
   return {
     key,
@@ -165,20 +165,20 @@ function eachRow(one: Connection, key: string, { purpose }: ServedPort, naming: 
       purpose ?? unknown,
       program === null ? unknown : `${program.pid}/${program.name}`,
     ],
-    ...(isUnanswered(one) ? { tone: 'warning' as const } : {}),
+    ...(isConnecting(one) ? { tone: 'warning' as const } : {}),
     details: () => eachDetails(one, purpose, naming),
   };
 }
 
 /** Several sockets can listen on the same port, so each row's key includes a counter. */
 function connectionRows(connections: readonly Connection[], naming: Naming): readonly SheetRow[] {
-  const listened = listenedPorts(connections);
+  const listened = getListeningPorts(connections);
   const counts = new Map<string, number>();
   return connections.map((one) => {
     const ends = `${one.protocol} ${endText(one.local)} ${endText(one.remote)}`;
     const count = counts.get(ends) ?? 0;
     counts.set(ends, count + 1);
-    return eachRow(one, `connection:${ends} ${count}`, servedPort(one, listened), naming);
+    return eachRow(one, `connection:${ends} ${count}`, findServerPort(one, listened), naming);
   });
 }
 
@@ -197,8 +197,8 @@ export const connectionParts = (choice: Choice): readonly PartRequest[] => [
 
 /** Returns the connections without their programs until the programs are known. */
 export function getConnections({ read, choices }: TabInput): readonly Connection[] {
-  const items = lastValue(read('connections', getNetstatArgs(choices.network)).loaded);
-  return items ?? lastValue(read('connections').loaded) ?? [];
+  const items = getLastValue(read('connections', getNetstatArgs(choices.network)).loaded);
+  return items ?? getLastValue(read('connections').loaded) ?? [];
 }
 
 /** This column comes last, because it is dropped unless programs were requested. */

@@ -1,20 +1,27 @@
 import type { LinkAddress } from '../../domain/address.ts';
-import { bytesText } from '../../domain/bytes.ts';
-import { getLoadError, lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
-import { userKey as keyNow } from '../../domain/own-keys.ts';
-import type { DeviceCounters, DeviceRate, Link, Neighbor, PlacedLink, Route } from '../../domain/tabs/network.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
+import type {
+  DeviceCounters,
+  DeviceRate,
+  LinkTreeRow,
+  LldpNeighbor,
+  NetworkLink,
+  NetworkRoute,
+} from '../../domain/tabs/network.ts';
 import {
+  buildLinkTree,
+  computeDeviceRates,
   countDeviceDrops,
   countDeviceErrors,
-  deviceRates,
   isLinkUp,
   isVirtualLink,
-  placeLinks,
   sortAddresses,
   sortRoutes,
 } from '../../domain/tabs/network.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { explainMissingValue, linkStateText, rateText, speedText, unknown } from '../words.ts';
@@ -40,7 +47,7 @@ interface Moved {
   readonly counters: DeviceCounters | undefined;
   readonly rate: DeviceRate | undefined;
   /** These are the devices at the other end of the link's cable. */
-  readonly neighbors: readonly Neighbor[];
+  readonly neighbors: readonly LldpNeighbor[];
 }
 
 /** Returns e.g. "▲ +3 of 120" if the counter has just grown, and otherwise only the total. */
@@ -49,16 +56,16 @@ function countText(all: number | undefined, added: number | null | undefined): s
   return added ? `▲ +${added} of ${all}` : String(all);
 }
 
-const linkKindText = ({ kind, product, driver, type }: Link): string => product ?? (kind || (driver ?? type));
+const linkKindText = ({ kind, product, driver, type }: NetworkLink): string => product ?? (kind || (driver ?? type));
 
-const listMemberLinks = (link: Link, all: readonly Link[]): readonly string[] =>
+const listMemberLinks = (link: NetworkLink, all: readonly NetworkLink[]): readonly string[] =>
   all.filter(({ masterIndex }) => masterIndex !== null && masterIndex === link.index).map(({ name }) => name);
 
 function movedDetails({ counters, rate }: Moved): readonly Detail[] {
   if (!counters) return [];
   const side = (label: string, { bytes, packets, errors, drops }: DeviceCounters['sent'], now: string) => ({
     label,
-    text: `${now} · total ${bytesText(bytes)}, ${packets.toLocaleString('en', { notation: 'compact' })} packets, ${counted(errors, 'error')}, ${drops} dropped`,
+    text: `${now} · total ${formatBytes(bytes)}, ${packets.toLocaleString('en', { notation: 'compact' })} packets, ${pluralize(errors, 'error')}, ${drops} dropped`,
   });
   const now = (bytes: number | null | undefined): string =>
     rate === undefined ? 'rate known after the next refresh' : rateText(bytes);
@@ -66,12 +73,12 @@ function movedDetails({ counters, rate }: Moved): readonly Detail[] {
 }
 
 /** Returns e.g. "sw-1, port Ethernet12, VLANs 30, 40". */
-function neighborText({ name, port, vlans }: Neighbor): string {
+function neighborText({ name, port, vlans }: LldpNeighbor): string {
   const tagged = vlans.length === 0 ? [] : [`VLANs ${vlans.toSorted((a, b) => a - b).join(', ')}`];
   return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
 }
 
-function linkDetails(link: Link, all: readonly Link[], moved: Moved): readonly Detail[] {
+function linkDetails(link: NetworkLink, all: readonly NetworkLink[], moved: Moved): readonly Detail[] {
   const { operationalState, hasCarrier, duplex, mtu, mac, driver, masterIndex } = link;
   const master = all.find(({ index }) => masterIndex !== null && index === masterIndex);
   const parts = listMemberLinks(link, all);
@@ -92,7 +99,7 @@ function linkDetails(link: Link, all: readonly Link[], moved: Moved): readonly D
   ];
 }
 
-function linkRow({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved): SheetRow {
+function linkRow({ link, depth }: LinkTreeRow, all: readonly NetworkLink[], moved: Moved): SheetRow {
   const { counters, rate } = moved;
   const isLosing = Boolean(rate?.newErrors || rate?.newDrops);
   return {
@@ -116,21 +123,21 @@ function linkRow({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved
 }
 
 function getDeviceRates({ loaded, at, previous }: PartReading<readonly DeviceCounters[]>) {
-  const value = lastValue(loaded);
-  return value === null || at === null ? new Map<string, DeviceRate>() : deviceRates({ value, at }, previous);
+  const value = getLastValue(loaded);
+  return value === null || at === null ? new Map<string, DeviceRate>() : computeDeviceRates({ value, at }, previous);
 }
 
-function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
+function linksSection({ read }: TabInput, shown: readonly NetworkLink[]): Section {
   const reading = read('deviceCounters');
   const rates = getDeviceRates(reading);
-  const neighbors = lastValue(read('neighbors').loaded) ?? [];
-  const counters = new Map((lastValue(reading.loaded) ?? []).map((one) => [one.device, one]));
+  const neighbors = getLastValue(read('neighbors').loaded) ?? [];
+  const counters = new Map((getLastValue(reading.loaded) ?? []).map((one) => [one.device, one]));
   return {
     key: 'links',
     title: 'Links',
     countsNested: true,
     columns,
-    rows: placeLinks(shown).map((placed) => {
+    rows: buildLinkTree(shown).map((placed) => {
       const { name } = placed.link;
       return linkRow(placed, shown, {
         counters: counters.get(name),
@@ -155,7 +162,7 @@ function addressRow({ address, link, scope, family, flags }: LinkAddress): Sheet
 }
 
 function addressesSection({ read }: TabInput, isShown: (link: string) => boolean): Section {
-  const addresses = lastValue(read('addresses').loaded) ?? [];
+  const addresses = getLastValue(read('addresses').loaded) ?? [];
   return {
     key: 'addresses',
     title: 'Addresses',
@@ -172,10 +179,10 @@ function addressesSection({ read }: TabInput, isShown: (link: string) => boolean
 }
 
 /** Returns e.g. "default", "default, IPv6" or "10.244.0.0/24". */
-const destinationText = ({ destination, family }: Route): string =>
+const destinationText = ({ destination, family }: NetworkRoute): string =>
   destination ?? (family === 'inet6' ? 'default, IPv6' : 'default');
 
-function routeRow(route: Route): SheetRow {
+function routeRow(route: NetworkRoute): SheetRow {
   const { id, gateway, link, metric, table, source, protocol, scope, type } = route;
   const destination = destinationText(route);
   const hops = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
@@ -198,8 +205,8 @@ function routeRow(route: Route): SheetRow {
   };
 }
 
-function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): Section {
-  const routes = lastValue(read('routes').loaded) ?? [];
+function routesSection({ read }: TabInput, isShown: (route: NetworkRoute) => boolean): Section {
+  const routes = getLastValue(read('routes').loaded) ?? [];
   return {
     key: 'routes',
     title: 'Routes',
@@ -220,11 +227,11 @@ function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): 
 
 /** Lists the machine's DNS and time servers. */
 function resolversSection({ read }: TabInput): Section {
-  const { servers, searchDomains } = lastValue(read('resolvers').loaded) ?? {
+  const { servers, searchDomains } = getLastValue(read('resolvers').loaded) ?? {
     servers: [],
     searchDomains: [],
   };
-  const timeServers = lastValue(read('timeServers').loaded) ?? [];
+  const timeServers = getLastValue(read('timeServers').loaded) ?? [];
   const row = (kind: string, text: string): SheetRow => ({ key: `${kind}:${text}`, cells: [text, kind] });
   return {
     key: 'resolvers',
@@ -242,13 +249,13 @@ function resolversSection({ read }: TabInput): Section {
 
 /** The tab shows either all links or only the machine's own. */
 interface Shown {
-  readonly links: readonly Link[];
+  readonly links: readonly NetworkLink[];
   readonly hidden: number;
   isShown(link: string): boolean;
 }
 
 function getVisibleLinks({ read, choices }: TabInput): Shown {
-  const all = lastValue(read('links').loaded) ?? [];
+  const all = getLastValue(read('links').loaded) ?? [];
   if (choices.network.isWhole) return { links: all, hidden: 0, isShown: () => true };
   const links = all.filter((link) => !isVirtualLink(link));
   const byName = new Map(all.map((link) => [link.name, link]));
@@ -277,7 +284,7 @@ function buildNotes({ read, node, choices }: TabInput, { hidden }: Shown): reado
       : [
           {
             label: null,
-            text: `${keyNow('all-links', 'v')} shows ${counted(hidden, 'more link')} made by Kubernetes and the kernel`,
+            text: `${actionKeyLabel('all-links', 'v')} shows ${pluralize(hidden, 'more link')} made by Kubernetes and the kernel`,
             tone: 'dim' as const,
           },
         ]),
@@ -288,8 +295,8 @@ function summaryText(input: TabInput, { links }: Shown): string {
   const connections = getConnections(input);
   const up = links.filter((link) => isLinkUp(link) !== false).length;
   const phrases = [
-    links.length === 0 ? 'network' : `${up} of ${counted(links.length, 'link')} up`,
-    ...(connections.length === 0 ? [] : [`${counted(connections.length, 'socket')}: ${statesText(connections)}`]),
+    links.length === 0 ? 'network' : `${up} of ${pluralize(links.length, 'link')} up`,
+    ...(connections.length === 0 ? [] : [`${pluralize(connections.length, 'socket')}: ${statesText(connections)}`]),
   ];
   return phrases.join(', ');
 }
@@ -301,7 +308,9 @@ export const networkTab: TabDefinition = {
   parts: ({ network }, node) => [
     want('links'),
     want('deviceCounters'),
-    ...(isFrom('1.15', (node && lastValue(node.facts.version)?.talosVersion) ?? null) ? [want('neighbors')] : []),
+    ...(isAtLeastMinor('1.15', (node && getLastValue(node.facts.version)?.talosVersion) ?? null)
+      ? [want('neighbors')]
+      : []),
     want('addresses'),
     want('routes'),
     want('resolvers'),
@@ -310,7 +319,7 @@ export const networkTab: TabDefinition = {
   ],
   sheet(input) {
     const shown = getVisibleLinks(input);
-    const isRouteShown = ({ link, table }: Route): boolean =>
+    const isRouteShown = ({ link, table }: NetworkRoute): boolean =>
       input.choices.network.isWhole || (table !== 'local' && (link === null || shown.isShown(link)));
     return {
       summary: summaryText(input, shown),

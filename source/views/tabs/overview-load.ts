@@ -1,8 +1,9 @@
-import { gibibytesText } from '../../domain/bytes.ts';
-import { type Loaded, lastValue } from '../../domain/loaded.ts';
-import { buildLoadGraph, cpuFigure, type Graph } from '../../domain/meters/meters.ts';
+import { formatGibibytes } from '../../domain/bytes.ts';
+import { getLastValue, type Loaded } from '../../domain/loaded.ts';
+import { buildLoadGraph, getDisplayedCpu, type LoadGraph } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
+  describeTimeCheck,
   isClockOff,
   type LoadAverage,
   type MemoryModule,
@@ -10,9 +11,8 @@ import {
   type SystemInformation,
   type TimeCheck,
   type TimeStatus,
-  timeCheckText,
 } from '../../domain/tabs/overview.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { renderGraphColumn } from '../../text/blocks.ts';
@@ -24,11 +24,11 @@ import { wantedKey } from './wanted.ts';
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
 /** The graph covers at most 60 minutes in 15 columns. */
-const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
+const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): LoadGraph =>
   buildLoadGraph(selectMeters(cluster), node.address, name, 15, 60);
 
 /** Returns the graph from its first value and a range such as "4 % to 31 % in 57 min". It needs two values. */
-function formatSparkline({ values, minutes }: Graph): { line: string; span: string } {
+function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: string } {
   const measured = values.filter((value) => value !== null);
   if (measured.length < 2) return { line: '', span: '' };
   const shown = values.slice(values.findIndex((value) => value !== null));
@@ -43,7 +43,7 @@ function formatSparkline({ values, minutes }: Graph): { line: string; span: stri
 interface Use {
   readonly label: string;
   readonly now: string;
-  readonly graph?: Graph;
+  readonly graph?: LoadGraph;
   readonly tone?: SheetTone;
 }
 
@@ -67,13 +67,13 @@ function memoryUse(input: TabInput): Use {
   const { memory } = node.shown;
   if (!memory || memory.totalBytes === 0) return unread('memory', node, 'memory');
   const share = percentText((100 * memory.usedBytes) / memory.totalBytes);
-  const now = `${share}, ${gibibytesText(memory.usedBytes)} of ${gibibytesText(memory.totalBytes)}`;
+  const now = `${share}, ${formatGibibytes(memory.usedBytes)} of ${formatGibibytes(memory.totalBytes)}`;
   return { label: 'memory', now, graph: getLastHourGraph(input, 'memory') };
 }
 
 function cpuUse(input: TabInput): Use {
   const { node } = input;
-  const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? cpuFigure(node) : null;
+  const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? getDisplayedCpu(node) : null;
   if (figure === null) return unread('CPU', node, 'cpu');
   const now = `${percentText(figure.percent)}${figure.isRough ? ' since boot' : ''}`;
   return { label: 'CPU', now, graph: getLastHourGraph(input, 'cpu') };
@@ -85,12 +85,12 @@ const averages = ({ one, five, fifteen }: LoadAverage): string =>
 /** Shows the load average with the number of CPU threads, or the reason that it could not be read. */
 function loadRow({ read, node }: TabInput): SheetRow {
   const { loaded } = read('loadAverage');
-  const processors = lastValue(read('processors').loaded) ?? [];
+  const processors = getLastValue(read('processors').loaded) ?? [];
   const threads = processors.reduce((sum, one) => sum + (one.threads ?? one.cores ?? 0), 0);
-  const hasValue = lastValue(loaded) !== null;
+  const hasValue = getLastValue(loaded) !== null;
   const { text, tone } = describeLoadedValue(loaded, node, (value) => ({ text: averages(value) }));
   const span = '1, 5, 15 min';
-  const capacity = threads === 0 ? '' : `on ${counted(threads, 'thread')}`;
+  const capacity = threads === 0 ? '' : `on ${pluralize(threads, 'thread')}`;
   return {
     key: 'load:average',
     cells: hasValue ? ['load', text, span, capacity] : ['load', text, '', ''],
@@ -127,7 +127,7 @@ function describeMachine({ manufacturer, product, version, serial }: SystemInfor
 }
 
 function processorText({ product, cores, threads, maxMegahertz }: Processor): string {
-  const counts = [cores === null ? '' : counted(cores, 'core'), threads === null ? '' : counted(threads, 'thread')];
+  const counts = [cores === null ? '' : pluralize(cores, 'core'), threads === null ? '' : pluralize(threads, 'thread')];
   const speed = maxMegahertz === null ? '' : `up to ${(maxMegahertz / 1000).toFixed(1)} GHz`;
   return [product ?? 'unknown model', ...counts, speed].filter(Boolean).join(' · ');
 }
@@ -135,7 +135,7 @@ function processorText({ product, cores, threads, maxMegahertz }: Processor): st
 function moduleText({ bytes, product, manufacturer, megatransfers }: MemoryModule): string {
   if (bytes === null) return 'empty';
   const speed = megatransfers === null ? '' : `${megatransfers} MT/s`;
-  return [gibibytesText(bytes), manufacturer, product, speed].filter(Boolean).join(' · ');
+  return [formatGibibytes(bytes), manufacturer, product, speed].filter(Boolean).join(' · ');
 }
 
 interface Item {
@@ -151,7 +151,7 @@ function sameRows<T>(
   { loaded }: PartReading<readonly T[]>,
   item: (one: T) => Item,
 ): readonly SheetRow[] {
-  const all = lastValue(loaded);
+  const all = getLastValue(loaded);
   if (all === null) return [factRow(label, explainMissingValue(loaded, node))];
   if (all.length === 0) return [factRow(label, { text: '– not reported by the firmware', tone: 'dim' })];
   const groups = [...Map.groupBy(all.map(item), ({ text }) => text)];
@@ -171,14 +171,14 @@ function describeTimeSync({ synced, syncDisabled }: TimeStatus): TonedText {
 }
 
 function describeClockCheck(check: TimeCheck): TonedText {
-  const text = timeCheckText(check);
+  const text = describeTimeCheck(check);
   return isClockOff(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
 }
 
 /** Returns null for a failed check if time sync is disabled, because no time server may be reachable then. */
 function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | null {
   const { loaded } = read('timeCheck');
-  const isSyncOff = lastValue(read('timeStatus').loaded)?.syncDisabled === true;
+  const isSyncOff = getLastValue(read('timeStatus').loaded)?.syncDisabled === true;
   return isSyncOff && loaded.status === 'failed' ? null : loaded;
 }
 

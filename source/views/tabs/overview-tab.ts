@@ -1,19 +1,19 @@
 import type { LinkAddress } from '../../domain/address.ts';
-import { bootTime, timeSince, uptime } from '../../domain/age.ts';
-import { bytesText } from '../../domain/bytes.ts';
-import { isDown } from '../../domain/health.ts';
-import { isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { isServiceDown } from '../../domain/health.ts';
+import { getLastValue, isNotAllowed } from '../../domain/loaded.ts';
 import {
   type FactName,
-  type Facts,
   type FactValues,
+  getNodeRole,
+  type NodeFacts,
   type NodeRecord,
   type NodeSource,
-  roleOfNode,
-  type Service,
+  type TalosService,
 } from '../../domain/node.ts';
-import type { DeviceRate, Link } from '../../domain/tabs/network.ts';
-import { deviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
+import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
+import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
@@ -51,7 +51,7 @@ const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '�
 function conditionRows(node: NodeRecord): readonly SheetRow[] {
   const { health, reasons } = selectVerdict(node);
   const contact = contactText(node);
-  const cordoned = lastValue(node.facts.kubernetes)?.cordoned === true;
+  const cordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   const words = contact === null ? reasons : [contact];
   const next = stepOfSilence(node);
   const lines = (words.length === 0 ? [health] : words).map((text) => `${glyphs[health]} ${text}`);
@@ -79,13 +79,13 @@ function conditionRows(node: NodeRecord): readonly SheetRow[] {
 
 /** A missing value gets no reason except "not allowed", because the reason is shown once above all facts. */
 function describeFact<K extends FactName>(
-  facts: Facts,
+  facts: NodeFacts,
   name: K,
   words: (value: NonNullable<FactValues[K]>) => TonedText | string,
   none: string = unknown,
 ): TonedText {
   const loaded = facts[name];
-  const value = lastValue(loaded);
+  const value = getLastValue(loaded);
   if (value === null || value === undefined) {
     if (isNotAllowed(loaded)) return { text: '– not allowed', tone: 'dim' };
     return { text: loaded.status === 'ok' || loaded.status === 'stale' ? none : unknown };
@@ -95,9 +95,9 @@ function describeFact<K extends FactName>(
 }
 
 /** Returns e.g. "11 of 11 up" or "▲ 10 of 11 up: kubelet Failed". */
-function describeServices(services: readonly Service[]): TonedText {
+function describeServices(services: readonly TalosService[]): TonedText {
   const counted = services.filter(({ state }) => state !== 'Finished' && state !== 'Skipped');
-  const down = counted.filter(isDown);
+  const down = counted.filter(isServiceDown);
   const up = `${counted.length - down.length} of ${counted.length} up`;
   if (down.length === 0) return { text: up };
   return { text: `▲ ${up}: ${down.map(({ id, state }) => `${id} ${state}`).join(', ')}`, tone: 'warning' };
@@ -105,7 +105,7 @@ function describeServices(services: readonly Service[]): TonedText {
 
 /** Returns e.g. "leader · database 59 MB · ID 00000000000000a1". */
 function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
-  const status = lastValue(facts.etcdStatus);
+  const status = getLastValue(facts.etcdStatus);
   if (status === null) return { text: `member ${id}` };
   const alarms = status.alarms.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm);
   const role = status.learner
@@ -118,7 +118,7 @@ function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
   const words = [
     ...alarms.map((alarm) => `▲ alarm ${alarm}`),
     role,
-    ...(status.dbBytes === null ? [] : [`database ${bytesText(status.dbBytes)}`]),
+    ...(status.dbBytes === null ? [] : [`database ${formatBytes(status.dbBytes)}`]),
     `ID ${id}`,
   ];
   const isWrong = alarms.length > 0 || status.leaderId === null;
@@ -126,13 +126,13 @@ function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
 }
 
 function uptimeText(marker: string | null, clock: number): string {
-  const bootedAt = bootTime(marker);
-  const up = uptime(bootedAt, clock);
+  const bootedAt = parseBootTime(marker);
+  const up = formatUptime(bootedAt, clock);
   return up === null ? unknown : `${up}, since ${momentText(bootedAt, clock)}`;
 }
 
 function roleText(node: NodeRecord): string {
-  const role = roleOfNode(node);
+  const role = getNodeRole(node);
   return role === null ? unknown : role === 'controlplane' ? 'control plane' : 'worker';
 }
 
@@ -140,7 +140,7 @@ function roleText(node: NodeRecord): string {
 function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   const { hostname, addresses } = announced;
   const words = [hostname, ...addresses].filter((word) => word !== null);
-  if (lastValue(facts.version) !== null || words.length === 0) return [];
+  if (getLastValue(facts.version) !== null || words.length === 0) return [];
   return [factRow('announced', { text: words.join(', ') })];
 }
 
@@ -156,7 +156,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
   );
   return [
     factRow('last seen', {
-      text: at === undefined ? 'never' : `${clockTime(at)}, ${timeSince(at, clock)} ago`,
+      text: at === undefined ? 'never' : `${clockTime(at)}, ${formatTimeSince(at, clock)} ago`,
     }),
     factRow('role', { text: roleText(node) }),
     factRow(
@@ -199,7 +199,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
 }
 
 interface Known {
-  readonly link: Link;
+  readonly link: NetworkLink;
   readonly addresses: readonly string[];
   readonly rate: DeviceRate | undefined;
   /** This explains why there are no counters. It is null if there are. */
@@ -235,7 +235,7 @@ function linkRow(known: Known): SheetRow {
 }
 
 /** Returns the link's global addresses, or all of its addresses if none is global. */
-function listLinkAddresses(link: Link, sorted: readonly LinkAddress[]): readonly string[] {
+function listLinkAddresses(link: NetworkLink, sorted: readonly LinkAddress[]): readonly string[] {
   const own = sorted.filter((one) => one.link === link.name);
   const global = own.filter(({ scope }) => scope === 'global');
   return (global.length === 0 ? own : global).map(({ address }) => address);
@@ -243,11 +243,11 @@ function listLinkAddresses(link: Link, sorted: readonly LinkAddress[]): readonly
 
 /** Summarizes the machine's own links. The network tab has the details. */
 function linksSection({ read, node }: TabInput): Section {
-  const own = sortLinks((lastValue(read('links').loaded) ?? []).filter((link) => !isVirtualLink(link)));
-  const sorted = sortAddresses(lastValue(read('addresses').loaded) ?? []);
+  const own = sortLinks((getLastValue(read('links').loaded) ?? []).filter((link) => !isVirtualLink(link)));
+  const sorted = sortAddresses(getLastValue(read('addresses').loaded) ?? []);
   const { loaded, at, previous } = read('deviceCounters');
-  const value = lastValue(loaded);
-  const rates = value === null || at === null ? null : deviceRates({ value, at }, previous);
+  const value = getLastValue(loaded);
+  const rates = value === null || at === null ? null : computeDeviceRates({ value, at }, previous);
   const noRateReason = value === null ? explainMissingValue(loaded, node).text : null;
   return {
     key: 'links',

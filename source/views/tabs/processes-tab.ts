@@ -1,15 +1,15 @@
-import { bytesText } from '../../domain/bytes.ts';
-import { durationText } from '../../domain/duration.ts';
-import { getLoadError, lastValue } from '../../domain/loaded.ts';
+import { formatBytes } from '../../domain/bytes.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import {
-  type Placed,
+  buildProcessTree,
+  getProcessCpuPercents,
   type Process,
-  type ProcessSort,
-  processorShares,
-  processTree,
+  type ProcessSortKey,
+  type ProcessTreeRow,
   sortProcesses,
 } from '../../domain/tabs/processes.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
 import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
@@ -40,14 +40,14 @@ const processStateLabels: Readonly<Record<string, string>> = {
   I: 'idle kernel thread',
 };
 
-const sortLabels: Readonly<Record<ProcessSort, string>> = {
+const sortLabels: Readonly<Record<ProcessSortKey, string>> = {
   cpu: 'by CPU',
   memory: 'by memory',
   pid: 'by PID',
   command: 'by command',
 };
 
-const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
+const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknown : formatBytes(bytes));
 
 interface Rest {
   readonly shares: ReadonlyMap<number, number>;
@@ -68,7 +68,7 @@ function processDetails(process: Process, rest: Rest): readonly Detail[] {
   const stateLabel = processStateLabels[state];
   return [
     { label: 'command', text: command },
-    { label: 'PID', text: `${pid} · ${counted(threads, 'thread')}` },
+    { label: 'PID', text: `${pid} · ${pluralize(threads, 'thread')}` },
     { label: 'state', text: stateLabel === undefined ? state : `${state}: ${stateLabel}` },
     { label: 'CPU', text: cpuUseText(rest.shares.get(pid), cpuSeconds) },
     {
@@ -79,7 +79,7 @@ function processDetails(process: Process, rest: Rest): readonly Detail[] {
   ];
 }
 
-function processRow({ process, depth }: Placed, rest: Rest): SheetRow {
+function processRow({ process, depth }: ProcessTreeRow, rest: Rest): SheetRow {
   const { pid, state, threads, cpuSeconds, residentBytes, virtualBytes, label, command } = process;
   // Hanging and zombie processes deserve attention.
   const tone = state === 'D' || state === 'Z' ? 'warning' : null;
@@ -91,7 +91,7 @@ function processRow({ process, depth }: Placed, rest: Rest): SheetRow {
       state === 'D' || state === 'Z' ? `▲ ${state}` : state,
       String(threads),
       shareText(pid, rest),
-      durationText(cpuSeconds * 1000),
+      formatDuration(cpuSeconds * 1000),
       memoryShare(process, rest),
       optionalBytesText(residentBytes),
       optionalBytesText(virtualBytes),
@@ -108,20 +108,20 @@ function processRow({ process, depth }: Placed, rest: Rest): SheetRow {
 function treeStatusText({ read }: TabInput): string {
   const { loaded } = read('processParents');
   if (getLoadError(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';
-  const parents = lastValue(loaded);
+  const parents = getLastValue(loaded);
   const known = parents === null ? 0 : Object.keys(parents.byPid).length;
   if (parents !== null && known >= parents.all) return 'tree';
   return `tree: parents known for ${known} of ${parents?.all ?? '–'}`;
 }
 
-function arrangeProcesses(sorted: readonly Process[], { choices, read }: TabInput): readonly Placed[] {
-  const parents = choices.processes.isTree ? lastValue(read('processParents').loaded) : null;
-  return parents === null ? sorted.map((process) => ({ process, depth: 0 })) : processTree(sorted, parents);
+function arrangeProcesses(sorted: readonly Process[], { choices, read }: TabInput): readonly ProcessTreeRow[] {
+  const parents = choices.processes.isTree ? getLastValue(read('processParents').loaded) : null;
+  return parents === null ? sorted.map((process) => ({ process, depth: 0 })) : buildProcessTree(sorted, parents);
 }
 
 function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
   const two = getLastTwoReadings(reading);
-  return two === null ? new Map() : processorShares(two);
+  return two === null ? new Map() : getProcessCpuPercents(two);
 }
 
 export const processesTab: TabDefinition = {
@@ -131,13 +131,13 @@ export const processesTab: TabDefinition = {
   sheet(input) {
     const { read, choices, node } = input;
     const reading = read('processes');
-    const reported = lastValue(reading.loaded);
+    const reported = getLastValue(reading.loaded);
     const processes = reported ?? [];
     const { sort, isTree } = choices.processes;
     const shares = getCpuShares(reading);
     const rest: Rest = {
       shares,
-      totalBytes: lastValue(node.facts.memory)?.totalBytes ?? null,
+      totalBytes: getLastValue(node.facts.memory)?.totalBytes ?? null,
       hasLabels: processes.some(({ label }) => label !== null),
     };
     const section = {

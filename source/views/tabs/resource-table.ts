@@ -1,21 +1,21 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import {
   isSafeArgument,
   isSecretKey,
   isSecretText,
-  isSensitiveName,
+  isSensitiveTypeName,
   type ResourceTable,
   type ResourceType,
 } from '../../domain/tabs/resources.ts';
-import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
 /** Returns null if only the type's name is known, and not its definition. */
 export function shownType({ read, choices }: TabInput): ResourceType | null {
-  const types = lastValue(read('resourceTypes').loaded) ?? [];
+  const types = getLastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
   if (type === null) return null;
   const [match, another] = types.filter(
@@ -29,7 +29,8 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
 export function isSensitive(input: TabInput, reported: string | null = null): boolean {
   const { type } = input.choices.resources;
   return (
-    shownType(input)?.isSensitive === true || [type, reported].some((name) => name !== null && isSensitiveName(name))
+    shownType(input)?.isSensitive === true ||
+    [type, reported].some((name) => name !== null && isSensitiveTypeName(name))
   );
 }
 
@@ -40,14 +41,14 @@ const commonColumns = 4;
 export const secretsShown: Detail = {
   label: null,
   get text() {
-    return `▲ secrets are visible; ${userKey('secrets', 'v')} hides them`;
+    return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
   },
   tone: 'warning',
 };
 export const secretsHidden: Detail = {
   label: null,
   get text() {
-    return `secrets are hidden; ${userKey('secrets', 'v')} shows them`;
+    return `secrets are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
   },
   tone: 'dim',
 };
@@ -98,9 +99,9 @@ export function shownTable(
   const isWhole = isSensitive(input);
   const isSecret = columns.map((title, at) => at >= commonColumns && (isWhole || isSecretKey(title)));
   const hidden = rows.map((cells) =>
-    cells.map((cell, at) => ((isSecret[at] && cell !== '') || isSecretText(cell) ? hiddenMark : cell)),
+    cells.map((cell, at) => ((isSecret[at] && cell !== '') || isSecretText(cell) ? hiddenSecretText : cell)),
   );
-  const hasSecrets = hidden.some((cells) => cells.includes(hiddenMark));
+  const hasSecrets = hidden.some((cells) => cells.includes(hiddenSecretText));
   return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };
 }
 
@@ -110,7 +111,7 @@ function resourceRowDetails(columns: readonly string[], cells: readonly string[]
 
 /** Shows the output of `get TYPE` with talosctl's own columns. */
 export function resourceTableSheet(input: TabInput, type: string): Sheet {
-  const reported = lastValue(input.read('resourceTable', [type]).loaded);
+  const reported = getLastValue(input.read('resourceTable', [type]).loaded);
   const { columns, rows, hasSecrets } = shownTable(input, reported ?? { columns: [], rows: [] });
   const id = columns.indexOf('ID');
   const keys = rowKeys(rows.map((cells) => cells[id] ?? ''));

@@ -1,17 +1,17 @@
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
 import {
+  emptyResourceWatch,
   type FieldChange,
   isSecretField,
-  newChanges,
-  noWatch,
+  listNewChanges,
   type PrintColumn,
   type ResourceChange,
   type ResourceField,
   type ResourceWatch,
   type WatchedResource,
 } from '../../domain/tabs/resources.ts';
-import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { Detail, Section, Sheet, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { momentText } from '../words.ts';
 import { changeKey, isSensitive, rowKeys, secretsHidden, secretsShown, shownType } from './resource-table.ts';
@@ -133,17 +133,17 @@ function shower(input: TabInput): {
   const isWhole = isSensitive(input);
   const isHidden = (field: ResourceField): boolean => isWhole || isSecretField(field);
   const { showsSecrets } = input.choices.resources;
-  return { isHidden, show: (field) => (isHidden(field) && !showsSecrets ? hiddenMark : field.text) };
+  return { isHidden, show: (field) => (isHidden(field) && !showsSecrets ? hiddenSecretText : field.text) };
 }
 
 /** Shows the changes since `get TYPE --watch` started, and all existing resources. */
 export function resourceWatchSheet(input: TabInput, type: string): Sheet {
-  const { watch = noWatch, hasGaps } = lastValue(input.read('resourceWatch', [type]).loaded) ?? {};
+  const { watch = emptyResourceWatch, hasGaps } = getLastValue(input.read('resourceWatch', [type]).loaded) ?? {};
   const { show, isHidden } = shower(input);
-  const table = lastValue(input.read('resourceTable', [type]).loaded);
+  const table = getLastValue(input.read('resourceTable', [type]).loaded);
   const [id, version] = ['ID', 'VERSION'].map((title) => table?.columns.indexOf(title) ?? -1);
   const known = table && new Set(table.rows.map((cells) => `${cells[id ?? -1]} ${cells[version ?? -1]}`));
-  const changes = newChanges(watch, known);
+  const changes = listNewChanges(watch, known);
   const own = shownType(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
   const from = [wantedKey('resourceWatch', type)];

@@ -1,18 +1,18 @@
 import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
-import { lastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/own-keys.ts';
 import {
   isSafeArgument,
   isSecretFlag,
   isSecretKey,
   isSecretText,
-  isSensitiveName,
-  type ResourceText,
+  isSensitiveTypeName,
   type ResourceType,
+  type ResourceYaml,
 } from '../../domain/tabs/resources.ts';
-import { hiddenMark } from '../../domain/tabs/secrets.ts';
-import { counted } from '../../domain/words.ts';
+import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
+import { pluralize } from '../../domain/words.ts';
 import type { Section, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import { isSensitive, resourceTableSheet, secretsHidden, secretsShown, shownTable } from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
@@ -52,7 +52,7 @@ function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }:
         ? [
             {
               label: 'secret',
-              text: `may contain secrets, so its values are hidden until you press ${userKey('secrets', 'v')}`,
+              text: `may contain secrets, so its values are hidden until you press ${actionKeyLabel('secrets', 'v')}`,
             },
           ]
         : []),
@@ -61,7 +61,7 @@ function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }:
 }
 
 function resourceTypesSheet({ read }: TabInput): Sheet {
-  const types = lastValue(read('resourceTypes').loaded);
+  const types = getLastValue(read('resourceTypes').loaded);
   const byName = new Map((types ?? []).map((type) => [type.name, type]));
   const first = often.flatMap((name) => byName.get(name) ?? []);
   const others = [...byName.values()]
@@ -137,7 +137,7 @@ function without(text: string, cuts: readonly Cut[]): string {
   let at = 0;
   for (const { from, to } of cuts) {
     // The range of a multi-line value includes its final newline.
-    left += text.slice(at, from) + hiddenMark + (text.slice(from, to).endsWith('\n') ? '\n' : '');
+    left += text.slice(at, from) + hiddenSecretText + (text.slice(from, to).endsWith('\n') ? '\n' : '');
     at = to;
   }
   return left + text.slice(at);
@@ -153,7 +153,7 @@ export function hideValues(text: string, hides: HidesValue): string {
   }
   if (cuts !== null) return without(text, cuts);
   const at = text.search(/^spec:/m);
-  return at === -1 ? hiddenMark : `${text.slice(0, at)}spec: ${hiddenMark}`;
+  return at === -1 ? hiddenSecretText : `${text.slice(0, at)}spec: ${hiddenSecretText}`;
 }
 
 /** talosctl prints a text spec as a YAML block, so indent it the same way. */
@@ -163,7 +163,7 @@ const getTextBeforeSpec = (text: string): string => text.slice(0, Math.max(0, te
 
 const unfolded = (head: string, spec: string): string => `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
 
-function hiddenText({ text, hiddenSpecText }: ResourceText, isWhole: boolean): string {
+function hiddenText({ text, hiddenSpecText }: ResourceYaml, isWhole: boolean): string {
   if (hiddenSpecText !== null) return unfolded(hideValues(getTextBeforeSpec(text), hidesSecret), hiddenSpecText);
   return hideValues(text, isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret);
 }
@@ -174,10 +174,10 @@ interface Shown {
 }
 
 /** The variants are cached per resource, because parsing is expensive. */
-const made = new WeakMap<ResourceText, Map<boolean, Shown>>();
+const made = new WeakMap<ResourceYaml, Map<boolean, Shown>>();
 
 /** Returns the resource's text both with its secrets and with them masked. */
-function getTextVariants(resource: ResourceText, isWhole: boolean): Shown {
+function getTextVariants(resource: ResourceYaml, isWhole: boolean): Shown {
   const known = made.get(resource) ?? new Map<boolean, Shown>();
   made.set(resource, known);
   const { text, specText } = resource;
@@ -191,7 +191,7 @@ function getTextVariants(resource: ResourceText, isWhole: boolean): Shown {
 
 function shownLines(
   input: TabInput,
-  resource: ResourceText,
+  resource: ResourceYaml,
 ): { readonly lines: readonly string[]; readonly hasSecrets: boolean } {
   const { hidden, whole } = getTextVariants(resource, isSensitive(input, resource.type) && !resource.isRedacted);
   const text = input.choices.resources.showsSecrets ? whole : hidden;
@@ -202,11 +202,11 @@ const notAllowed = 'secrets are hidden by Talos; they need the role os:admin';
 
 /** Shows the output of `get TYPE ID -o yaml`, one row per line. */
 function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
-  const resource = lastValue(input.read('resource', [type, id]).loaded);
+  const resource = getLastValue(input.read('resource', [type, id]).loaded);
   const { lines, hasSecrets } = resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
   const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
   return {
-    summary: `${type} ${id}${resource === null ? '' : `: ${counted(lines.length, 'line')}`}`,
+    summary: `${type} ${id}${resource === null ? '' : `: ${pluralize(lines.length, 'line')}`}`,
     sections: [
       {
         key: 'lines',
@@ -254,12 +254,12 @@ function buildSheet(input: TabInput): Sheet {
 function buildJson(input: TabInput): unknown {
   const { type, id } = input.choices.resources;
   if (isRefused(input.choices.resources)) return null;
-  if (type === null) return { types: lastValue(input.read('resourceTypes').loaded) };
+  if (type === null) return { types: getLastValue(input.read('resourceTypes').loaded) };
   if (id !== null) {
-    const resource = lastValue(input.read('resource', [type, id]).loaded);
+    const resource = getLastValue(input.read('resource', [type, id]).loaded);
     return { type, id, yaml: resource && shownLines(input, resource).lines.join('\n') };
   }
-  const table = lastValue(input.read('resourceTable', [type]).loaded);
+  const table = getLastValue(input.read('resourceTable', [type]).loaded);
   const shown = table && shownTable(input, table);
   return { type, columns: shown?.columns ?? null, rows: shown?.rows ?? null };
 }
@@ -269,7 +269,7 @@ export const resourcesTab: TabDefinition = {
   everyMs: 30_000,
   // The content may be secret, except for the list of types and most tables.
   shouldDiscard: ({ resources: { type, id, isWatched } }) =>
-    type !== null && (id !== null || isWatched || isSensitiveName(type)),
+    type !== null && (id !== null || isWatched || isSensitiveTypeName(type)),
   parts: listRequiredParts,
   sheet: buildSheet,
   json: buildJson,

@@ -1,14 +1,14 @@
-import { expiryText } from '../../domain/age.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { describeExpiry } from '../../domain/age.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import {
-  type Allowed,
   findPermissionBlocker,
+  formatRoleList,
   type GuardedCommand,
-  roleRules,
-  rolesText,
+  roleRuleByCommand,
+  type SessionPermissions,
   talosRoles,
 } from '../../domain/roles.ts';
-import { newTalosconfig, talosconfigFromSecrets } from '../../domain/talosconfig.ts';
+import { expiredTalosconfigRemedy, formatConfigNewCommand } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
@@ -30,7 +30,7 @@ const from = 'talosconfig';
 
 /** Only a control plane can create a talosconfig. */
 const controlPlane = ({ nodes }: ClusterState): string =>
-  selectNodes(nodes).find((node) => roleOfNode(node) === 'controlplane')?.address ?? 'CONTROL-PLANE';
+  selectNodes(nodes).find((node) => getNodeRole(node) === 'controlplane')?.address ?? 'CONTROL-PLANE';
 
 function connectionLine({ roles, context }: ClusterState): SecurityLine {
   const status =
@@ -65,7 +65,11 @@ function roleLine(cluster: ClusterState): SecurityLine {
     details: [
       means('what this talosconfig may do; the table below lists each role’s rights'),
       ...(isAdmin
-        ? [todo(`for read-only access, os:reader is enough: ${newTalosconfig('os:reader', controlPlane(cluster))}`)]
+        ? [
+            todo(
+              `for read-only access, os:reader is enough: ${formatConfigNewCommand('os:reader', controlPlane(cluster))}`,
+            ),
+          ]
         : []),
     ],
   };
@@ -76,7 +80,7 @@ const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slic
 function describeCertificate(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return unknownStatusText('expiry unknown');
   if (notAfter <= now) return bad(`expired on ${formatUtcTime(notAfter)}`);
-  const soon = expiryText(notAfter, now);
+  const soon = describeExpiry(notAfter, now);
   const until = `valid until ${formatUtcTime(notAfter)}`;
   return soon === null ? good(until) : warningText(`${soon}: ${until}`);
 }
@@ -92,8 +96,8 @@ function certificateLine(cluster: ClusterState, now: number): SecurityLine {
       means('Talos does not renew it; once it expires, no node responds'),
       todo(
         isOver
-          ? talosconfigFromSecrets()
-          : `renew it while it is valid, as os:admin: ${newTalosconfig('os:admin', controlPlane(cluster))}`,
+          ? expiredTalosconfigRemedy()
+          : `renew it while it is valid, as os:admin: ${formatConfigNewCommand('os:admin', controlPlane(cluster))}`,
       ),
     ],
   };
@@ -113,7 +117,7 @@ function machineCertificatesLine(node: NodeRecord): SecurityLine {
   const own: readonly (readonly [string, number])[] = [
     ['Talos API', 50_000],
     ['kubelet', 10_250],
-    ...(roleOfNode(node) === 'controlplane'
+    ...(getNodeRole(node) === 'controlplane'
       ? ([
           ['Kubernetes', 6443],
           ['etcd', 2379],
@@ -148,23 +152,23 @@ export function accessSection({ cluster, node, now }: TabInput): Section {
   };
 }
 
-const guarded = Object.keys(roleRules) as readonly GuardedCommand[];
+const guarded = Object.keys(roleRuleByCommand) as readonly GuardedCommand[];
 
 /** Shows whether talos-tui allows the action with this talosconfig. */
-function ownCell(allowed: Allowed, what: GuardedCommand): string {
+function ownCell(allowed: SessionPermissions, what: GuardedCommand): string {
   if (findPermissionBlocker(allowed, what) !== null) return '–';
   return allowed.roles === null ? '?' : '✔';
 }
 
-function permissionRow(allowed: Allowed, what: GuardedCommand): SheetRow {
-  const { noun, roles } = roleRules[what];
+function permissionRow(allowed: SessionPermissions, what: GuardedCommand): SheetRow {
+  const { noun, roles } = roleRuleByCommand[what];
   const blocker = findPermissionBlocker(allowed, what);
   return {
     key: `role:${what}`,
     cells: [noun, ownCell(allowed, what), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
     ...(blocker === null ? {} : { tone: 'dim' as const }),
     details: () => [
-      { label: 'needs', text: rolesText(roles) },
+      { label: 'needs', text: formatRoleList(roles) },
       {
         label: 'you',
         text: blocker ?? (allowed.roles === null ? 'your roles are unknown; Talos checks each request' : 'may'),
@@ -174,7 +178,7 @@ function permissionRow(allowed: Allowed, what: GuardedCommand): SheetRow {
 }
 
 /** Shows what each role may do, and what this talosconfig may do here. */
-export function rolesSection({ readOnly, roles }: Allowed): Section {
+export function rolesSection({ readOnly, roles }: SessionPermissions): Section {
   return {
     key: 'roles',
     title: 'What each role may do (Talos 1.10.1 and newer)',
@@ -192,7 +196,7 @@ export function rolesSection({ readOnly, roles }: Allowed): Section {
 }
 
 /** A command's entry is null if it depends on the talosconfig's roles and they are unknown. */
-export const mayDo = (allowed: Allowed): Readonly<Record<string, boolean | null>> =>
+export const mayDo = (allowed: SessionPermissions): Readonly<Record<string, boolean | null>> =>
   Object.fromEntries(
     guarded.map((what) => {
       const isAllowed = findPermissionBlocker(allowed, what) === null;

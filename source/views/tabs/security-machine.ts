@@ -1,14 +1,14 @@
 import { talosctlLine } from '../../domain/command-line.ts';
-import { type Loaded, lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { getLastValue, type Loaded } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
-  cameWith,
+  fillOmittedSecurityFields,
+  insecureKernelArgEffects,
   type KernelProtection,
+  minTalosVersionByField,
   type SecurityState,
   type VolumeEncryption,
-  weakeningArguments,
-  withLeftOut,
 } from '../../domain/tabs/security.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { describeLoadedValue, explainMissingValue, type TonedText } from '../words.ts';
@@ -64,23 +64,25 @@ interface Stated {
 
 /** Fills in the fields that the node's Talos version leaves out. Returns null until the state is read. */
 export function getSecurityState({ read, node }: TabInput): SecurityState | null {
-  const state = lastValue(read('securityState').loaded);
-  return state && withLeftOut(state, getNodeTalosVersion(node));
+  const state = getLastValue(read('securityState').loaded);
+  return state && fillOmittedSecurityFields(state, getNodeTalosVersion(node));
 }
 
-const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
 
 /** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
-function describeVersionedField<K extends keyof typeof cameWith>(
+function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
   { state, talosVersion }: Stated,
   field: K,
   words: (value: NonNullable<SecurityState[K]>) => TonedText,
 ): TonedText {
   const value = state[field];
   if (value !== null) return words(value);
-  const since = cameWith[field];
+  const since = minTalosVersionByField[field];
   return unknownStatusText(
-    isFrom(since, talosVersion) === false ? `not reported by Talos ${talosVersion}; new in ${since}` : 'unknown',
+    isAtLeastMinor(since, talosVersion) === false
+      ? `not reported by Talos ${talosVersion}; new in ${since}`
+      : 'unknown',
   );
 }
 
@@ -172,16 +174,16 @@ function describeKernelArguments({ weakening, lockdown }: KernelProtection): Ton
 }
 
 function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityLine {
-  const protection = lastValue(loaded);
+  const protection = getLastValue(loaded);
   return {
     what: 'kernel arguments',
     told: describeLoadedValue(loaded, node, describeKernelArguments),
     from: source,
     details: [
       ...(protection?.weakening ?? []).map(
-        (word): Detail => ({ label: null, text: `${word}: ${weakeningArguments[word]}`, tone: 'warning' }),
+        (word): Detail => ({ label: null, text: `${word}: ${insecureKernelArgEffects[word]}`, tone: 'warning' }),
       ),
-      means(`checked for:  ${Object.keys(weakeningArguments).join(' ')}`),
+      means(`checked for:  ${Object.keys(insecureKernelArgEffects).join(' ')}`),
     ],
   };
 }
@@ -256,7 +258,7 @@ const getVolumeSortRank = ({ name }: VolumeEncryption): number =>
   firstNames.includes(name) ? firstNames.indexOf(name) : firstNames.length;
 
 export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
-  lastValue(read('encryption').loaded) ?? lastValue(read('mountEncryption').loaded);
+  getLastValue(read('encryption').loaded) ?? getLastValue(read('mountEncryption').loaded);
 
 /** `part` is the part that holds the volumes. */
 export function volumesSection(input: TabInput, { part }: PartRequest): Section {

@@ -1,8 +1,8 @@
-import { lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { isDue, type ReleaseNotice } from '../../domain/releases/notices.ts';
-import { counted } from '../../domain/words.ts';
+import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
+import { pluralize } from '../../domain/words.ts';
 import { nodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyText } from '../releases.ts';
 import type { Detail, Section } from '../sheet.ts';
@@ -29,22 +29,22 @@ function selectPartsForVersion(node: NodeRecord | null): {
   readonly kernel: PartRequest;
   readonly volumes: PartRequest;
 } {
-  const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
+  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
   return {
-    kernel: isFrom('1.11', version) === false ? kernelFile : kernelResource,
-    volumes: isFrom('1.8', version) === false ? mountResource : volumeResource,
+    kernel: isAtLeastMinor('1.11', version) === false ? kernelFile : kernelResource,
+    volumes: isAtLeastMinor('1.8', version) === false ? mountResource : volumeResource,
   };
 }
 
 function summaryText(input: TabInput): string {
   const { roles } = input.cluster;
-  const state = lastValue(input.read('securityState').loaded);
+  const state = getLastValue(input.read('securityState').loaded);
   const volumes = getVolumeEncryptions(input);
   const encrypted = (volumes ?? []).filter(({ provider }) => provider !== null);
   return [
     roles === null ? 'role unknown' : `as ${roles.join(', ') || 'nobody'}`,
     ...(state === null ? [] : [`secure boot ${state.secureBoot ? 'on' : 'off'}`]),
-    ...(volumes === null ? [] : [`${encrypted.length} of ${counted(volumes.length, 'volume')} encrypted`]),
+    ...(volumes === null ? [] : [`${encrypted.length} of ${pluralize(volumes.length, 'volume')} encrypted`]),
   ].join(' · ');
 }
 
@@ -55,9 +55,9 @@ function releaseLine(notice: ReleaseNotice): SecurityLine {
   const next = `${upgradeKeyText()}, or run: ${upgradeCommandText(notice)}`;
   return {
     what: product,
-    told: isDue(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
+    told: shouldShowNotice(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
     from: product === 'Talos' ? 'version' : null,
-    details: isDue(notice) ? [todo(next)] : [],
+    details: shouldShowNotice(notice) ? [todo(next)] : [],
   };
 }
 
@@ -106,7 +106,7 @@ export const securityTab: TabDefinition = {
         may: mayDo(input.cluster),
       },
       securityState: getSecurityState(input),
-      kernelArguments: lastValue(protection.loaded),
+      kernelArguments: getLastValue(protection.loaded),
       volumes: getVolumeEncryptions(input),
       releases: nodeReleaseNotices(input.cluster, input.node),
     };

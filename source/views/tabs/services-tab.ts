@@ -1,9 +1,9 @@
-import { timeSince } from '../../domain/age.ts';
+import { formatTimeSince } from '../../domain/age.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { countServices, isDown } from '../../domain/health.ts';
-import { getLoadError, isNotAllowed, lastValue } from '../../domain/loaded.ts';
-import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
-import { counted } from '../../domain/words.ts';
+import { countServices, isServiceDown } from '../../domain/health.ts';
+import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
+import { pluralize } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import type { Report, ViewInput } from '../view.ts';
@@ -22,29 +22,29 @@ const columns: readonly SheetColumn[] = [
 const healthLabels = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as const;
 
 /** A service is skipped if this node does not need it. */
-const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
+const isOver = ({ state }: TalosService): boolean => state === 'Finished' || state === 'Skipped';
 
 /** A service is green only if its data is current and its node responds. */
-function getServiceTone(service: Service, { facts, contact }: NodeRecord): SheetTone {
+function getServiceTone(service: TalosService, { facts, contact }: NodeRecord): SheetTone {
   if (isOver(service)) return 'dim';
-  if (isDown(service)) return 'warning';
+  if (isServiceDown(service)) return 'warning';
   return facts.services.status === 'ok' && contact.state === 'answering' ? 'good' : 'dim';
 }
 
-function stateText(service: Service): string {
-  const glyph = isOver(service) ? '○' : isDown(service) ? '▲' : '●';
+function stateText(service: TalosService): string {
+  const glyph = isOver(service) ? '○' : isServiceDown(service) ? '▲' : '●';
   return `${glyph} ${service.state}`;
 }
 
 /** Only the opened service shows all its events. The others show just their last one. */
-function eventDetails({ read, choices, now }: TabInput, { id, message }: Service): readonly Detail[] {
+function eventDetails({ read, choices, now }: TabInput, { id, message }: TalosService): readonly Detail[] {
   const last = { label: 'last event', text: message || '–' };
   if (choices.services.opened !== id) {
     return [last, { label: null, text: '↵ shows all its events', tone: 'dim' }];
   }
   const { loaded } = read('serviceEvents', [id]);
   const error = getLoadError(loaded);
-  const events = lastValue(loaded);
+  const events = getLastValue(loaded);
   return [
     ...(events?.[0]?.message === message ? [] : [last]),
     ...(error ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }] : []),
@@ -56,9 +56,9 @@ function eventDetails({ read, choices, now }: TabInput, { id, message }: Service
   ];
 }
 
-function serviceRow(service: Service, input: TabInput): SheetRow {
+function serviceRow(service: TalosService, input: TabInput): SheetRow {
   const { id, state, health, message, changedAt } = service;
-  const since = timeSince(changedAt, input.now);
+  const since = formatTimeSince(changedAt, input.now);
   const tone = getServiceTone(service, input.node);
   return {
     key: id,
@@ -80,7 +80,7 @@ function readProblemNotes(node: NodeRecord): readonly Detail[] {
   if (contact !== null) {
     const next = stepOfSilence(node);
     return [
-      isSilent(node)
+      isUnresponsive(node)
         ? { label: null, text: `✖ ${contact}`, tone: 'bad' }
         : { label: null, text: `▲ ${contact}`, tone: 'warning' },
       ...(next === null ? [] : [{ label: 'what to do', text: next }]),
@@ -111,9 +111,9 @@ export const servicesReport: Report = {
       key: 'services',
       columns: [{ title: 'NODE' }, ...columns],
       rows: listRequestedNodes(input).flatMap((node) =>
-        (lastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
+        (getLastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
           key: `${node.address} ${id}`,
-          cells: [nodeName(node), id, state, health, timeSince(changedAt, input.now), message],
+          cells: [nodeName(node), id, state, health, formatTimeSince(changedAt, input.now), message],
         })),
       ),
     },
@@ -126,9 +126,9 @@ export const servicesReport: Report = {
   json: (input) => ({
     nodes: listRequestedNodes(input).map((node) => ({
       address: node.address,
-      hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
+      hostname: getLastValue(node.facts.hostname) ?? node.announced.hostname,
       services:
-        lastValue(node.facts.services)?.map(({ id, state, health, message, changedAt }) => ({
+        getLastValue(node.facts.services)?.map(({ id, state, health, message, changedAt }) => ({
           id,
           state,
           health,
@@ -152,11 +152,11 @@ export const servicesTab: TabDefinition = {
   live: () => [['service']],
   sheet(input) {
     const { node } = input;
-    const services = lastValue(node.facts.services) ?? [];
-    const ordered = [...services.filter(isDown), ...services.filter((one) => !isDown(one))];
+    const services = getLastValue(node.facts.services) ?? [];
+    const ordered = [...services.filter(isServiceDown), ...services.filter((one) => !isServiceDown(one))];
     const { up, total } = countServices(services);
     return {
-      summary: services.length === 0 ? 'services' : `${up} of ${counted(total, 'service')} up`,
+      summary: services.length === 0 ? 'services' : `${up} of ${pluralize(total, 'service')} up`,
       sections: [
         {
           key: 'services',

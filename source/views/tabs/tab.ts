@@ -1,8 +1,8 @@
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { ImageSort } from '../../domain/tabs/containers.ts';
-import type { FileSort } from '../../domain/tabs/files.ts';
-import type { PodSort } from '../../domain/tabs/pods.ts';
+import type { ImageSortKey } from '../../domain/tabs/containers.ts';
+import type { FileSortKey } from '../../domain/tabs/files.ts';
+import type { PodSortKey } from '../../domain/tabs/pods.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { PartName, PartRequest, PartValue } from '../../talosctl/tabs/parts.ts';
@@ -12,7 +12,7 @@ import type { Sheet } from '../sheet.ts';
 export interface TabChoices {
   /** The opened service, if any, shows all its events. */
   readonly services: { readonly opened: string | null };
-  readonly containers: { readonly sort: PodSort };
+  readonly containers: { readonly sort: PodSortKey };
   readonly processes: { readonly sort: 'cpu' | 'memory' | 'pid' | 'command'; readonly isTree: boolean };
   readonly network: {
     /** If this is true, the tab also shows the links that Kubernetes and the kernel created. */
@@ -30,7 +30,7 @@ export interface TabChoices {
   readonly files: {
     readonly path: string;
     readonly mode: 'list' | 'usage';
-    readonly sort: FileSort;
+    readonly sort: FileSortKey;
     readonly measured: string | null;
     readonly asked: string | null;
   };
@@ -41,7 +41,7 @@ export interface TabChoices {
     readonly isWatched: boolean;
     readonly showsSecrets: boolean;
   };
-  readonly images: { readonly namespace: 'system' | 'cri'; readonly sort: ImageSort };
+  readonly images: { readonly namespace: 'system' | 'cri'; readonly sort: ImageSortKey };
 }
 
 /** Secrets are hidden again whenever the user leaves a tab. */

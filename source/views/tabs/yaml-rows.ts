@@ -1,4 +1,4 @@
-import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { SheetRow } from '../sheet.ts';
 
 /** Returns each line's key path, e.g. "machine.install.disk", since its parents may have scrolled away. */
@@ -20,7 +20,7 @@ export function yamlRows(lines: readonly string[]): readonly SheetRow[] {
     cells: [line],
     title: paths[at] ?? '',
     depth: line.length - line.trimStart().length,
-    ...(line.includes(hiddenMark) ? { tone: 'dim' } : {}),
+    ...(line.includes(hiddenSecretText) ? { tone: 'dim' } : {}),
     details: () => [{ label: null, text: line.trim() || ' ' }],
   }));
 }

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { counted } from '../../domain/words.ts';
+import { pluralize } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
@@ -76,9 +76,9 @@ function summaryText(input: Input): string {
   const { lastLookedAt, isReading } = input.own;
   if (isReading) return 'asking the nodes …';
   const events = listRequestedEntries(input).filter(({ kind }) => kind !== 'unwatched');
-  if (lastLookedAt === null) return `${counted(events.length, 'event')} in the last 30 days`;
+  if (lastLookedAt === null) return `${pluralize(events.length, 'event')} in the last 30 days`;
   const { length } = events.filter((entry) => reachesInto(entry, lastLookedAt));
-  return `${counted(length, 'event')} since you last looked, ${formatDayAndTime(lastLookedAt, input.now)}`;
+  return `${pluralize(length, 'event')} since you last looked, ${formatDayAndTime(lastLookedAt, input.now)}`;
 }
 
 const nothing = 'no events recorded';

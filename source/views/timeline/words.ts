@@ -1,12 +1,12 @@
 import { dayMs, minuteMs } from '../../domain/duration.ts';
-import { dateTimeText } from '../../domain/logs/times.ts';
+import { formatLogDateTime } from '../../domain/logs/times.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
-import { listed } from '../../domain/words.ts';
+import { formatNameList } from '../../domain/words.ts';
 
 const weekdays = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 /** Formats the time in the local time zone, e.g. "2026-11-23 04:58". */
-export const formatDateAndTime = (at: number): string => dateTimeText(at, 'local').slice(0, 16);
+export const formatDateAndTime = (at: number): string => formatLogDateTime(at, 'local').slice(0, 16);
 
 /** Returns "04:58" for today, "Mon 04:58" for the last six days, and "11-23 04:58" before that. */
 export function formatDayAndTime(at: number, now: number): string {
@@ -30,7 +30,7 @@ export const entryGlyph = ({ kind, gravity }: TimelineEntry): string =>
 
 /** Names the entry's nodes. The text is empty if the entry is about the whole cluster. */
 export const entrySubject = ({ nodes }: TimelineEntry): string =>
-  nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes.map(({ name }) => name));
+  nodes.length > 2 ? `${nodes.length} nodes` : formatNameList(nodes.map(({ name }) => name));
 
 export const entryText = ({ text, isOngoing, kind }: TimelineEntry): string =>
   isOngoing && kind !== 'unwatched' ? `${text} (ongoing)` : text;

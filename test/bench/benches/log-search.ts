@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
-import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import { compileLogFilter, readFilter } from '../../../source/domain/logs/filter.ts';
-import type { Level } from '../../../source/domain/logs/level.ts';
-import { select } from '../../../source/domain/logs/selection.ts';
-import { containerLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
+import { compileLogFilter, parseLogFilter } from '../../../source/domain/logs/filter.ts';
+import type { LogLevel } from '../../../source/domain/logs/level.ts';
+import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
+import { containerLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { limitRegexBacktracking } from '../../../source/text/linear-regex.ts';
 import { type Figure, figure, percentile } from '../report.ts';
 
@@ -23,7 +23,7 @@ const batch = 10_000;
 interface Search {
   readonly name: string;
   readonly filter: string;
-  readonly level?: Level;
+  readonly level?: LogLevel;
   /** Arguments of grep for the same question; none where it has no answer. */
   readonly grep?: readonly string[];
 }
@@ -47,7 +47,7 @@ export async function logSearch(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-bench-'));
   try {
     const path = join(folder, 'lines');
-    const archive = createArchive(memoryBytes);
+    const archive = createLogArchive(memoryBytes);
     const before = process.memoryUsage.rss();
     const figures = [...load(archive, path)];
     const held = archive.rings.reduce((sum, ring) => sum + ring.bytes, 0) / 1e6;
@@ -61,7 +61,7 @@ export async function logSearch(): Promise<readonly Figure[]> {
 
 function load(archive: LogArchive, path: string): readonly Figure[] {
   const rings = ['etcd', 'kubelet', 'cri', 'apiserver'].map((name, index) =>
-    archive.open(index < 3 ? serviceLog('10.0.0.1', name) : containerLog('10.0.0.1', name)),
+    archive.open(index < 3 ? serviceLogSource('10.0.0.1', name) : containerLogSource('10.0.0.1', name)),
   );
   const file = openSync(path, 'w');
   let spentMs = 0;
@@ -85,11 +85,11 @@ function load(archive: LogArchive, path: string): readonly Figure[] {
 }
 
 async function measure(archive: LogArchive, search: Search, path: string): Promise<readonly Figure[]> {
-  const read = readFilter(search.filter);
+  const read = parseLogFilter(search.filter);
   if ('problem' in read) throw new Error(read.problem);
   const now = (): number => performance.now();
   const startedAt = now();
-  const selection = select(archive, compileLogFilter({ ...read, level: search.level ?? 0 }, null));
+  const selection = createFilteredSequence(archive, compileLogFilter({ ...read, level: search.level ?? 0 }, null));
   const slices: number[] = [];
   let firstMs = 0;
   for (let isMore = true; isMore; ) {
@@ -124,7 +124,7 @@ async function grep(words: readonly string[], path: string, count: number): Prom
 
 const startTime = Date.UTC(2026, 10, 23, 4);
 
-function levelAt(line: number): Level {
+function levelAt(line: number): LogLevel {
   if (line % 1000 < 4) return 4;
   return line % 50 < 4 ? 3 : 2;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { reportJson, reportText } from '../../../source/commands/views/run.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import type { DriftState, FolderView, NodeComparison } from '../../../source/domain/drift/drift-state.ts';
-import type { Pending } from '../../../source/domain/drift/node-drift.ts';
+import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';
 import { driftView } from '../../../source/views/drift/drift.ts';
 import type { ViewInput } from '../../../source/views/view.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -21,7 +21,7 @@ const folder: Extract<FolderView, { readonly kind: 'read' }> = {
 const names = ['ryzen', 'intel', 'm1mac'] as const;
 
 /** A node whose file says `here`, and which has `there`. */
-function comparison(here: string, there: string, pending: Pending | null = null): NodeComparison {
+function comparison(here: string, there: string, pending: PendingConfigKind | null = null): NodeComparison {
   const differences = compareConfigurations(documentsOf(here), documentsOf(there), () => null);
   return { kind: 'compared', file: 'all.yaml', drift: { differences, pending, isThisCluster: true } };
 }

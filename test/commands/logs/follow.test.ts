@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { followAll } from '../../../source/commands/logs/follow.ts';
 import { createMerger } from '../../../source/commands/logs/merger.ts';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -20,7 +20,7 @@ it('says why nothing can be read where the endpoint is wrong, and what to do', a
   const notes: string[] = [];
   let rounds = 0;
   await followAll({
-    engine: { store, logTail, log: createLogStore(), archive: createArchive(1_000_000) },
+    engine: { store, logTail, log: createLogStore(), archive: createLogArchive(1_000_000) },
     sources: [],
     merger: createMerger({ test: everything, since: null, until: null, tail: null }),
     printer: { notes: 0, print: async () => ++rounds < 2 },

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { createMerger, type Entry, type Merger } from '../../../source/commands/logs/merger.ts';
-import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import { type LineLevel, requestLevel } from '../../../source/domain/logs/chunk.ts';
-import { compileLogFilter, readPattern } from '../../../source/domain/logs/filter.ts';
+import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
+import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
+import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
-import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };
 
-function put(archive: LogArchive, ring: LogRing, text: string, at: number | null, level: LineLevel = 2): void {
+function put(archive: LogArchive, ring: LogRing, text: string, at: number | null, level: StoredLineLevel = 2): void {
   const bytes = Buffer.from(text);
   archive.append(ring, bytes, 0, bytes.length, at, level, 10_000);
 }
@@ -28,8 +28,8 @@ function taken(merger: Merger, rings: readonly LogRing[], max = 1000): readonly 
 }
 
 function open(...names: readonly string[]) {
-  const archive = createArchive(1_000_000);
-  return { archive, rings: names.map((name) => archive.open(serviceLog('192.0.2.1', name))) };
+  const archive = createLogArchive(1_000_000);
+  return { archive, rings: names.map((name) => archive.open(serviceLogSource('192.0.2.1', name))) };
 }
 
 describe('lines of several logs', () => {
@@ -39,7 +39,7 @@ describe('lines of several logs', () => {
   ])('hide requests to the API of machined: %s', (hidesRequests, lines) => {
     const { archive, rings } = open('machined');
     const [machined] = rings as [LogRing];
-    put(archive, machined, 'request', 1, requestLevel);
+    put(archive, machined, 'request', 1, requestLevelCode);
     put(archive, machined, 'booted', 2);
     expect(taken(createMerger({ ...all, test: { ...everything, hidesRequests } }), rings)).toEqual(lines);
   });
@@ -103,7 +103,7 @@ describe('lines of several logs', () => {
     put(archive, a, 'fine again', 4);
     const test = compileLogFilter({ include: [], exclude: [], level: 3 }, null);
     expect(taken(createMerger({ ...all, test }), rings)).toEqual(['broken', '  at its place', '<gap>']);
-    const grep = compileLogFilter({ include: [], exclude: [], level: 0 }, readPattern('fine') as never);
+    const grep = compileLogFilter({ include: [], exclude: [], level: 0 }, parseSearch('fine') as never);
     expect(taken(createMerger({ ...all, test: grep }), rings)).toEqual(['fine', '<gap>', 'fine again']);
   });
 
@@ -137,8 +137,8 @@ describe('lines of several logs', () => {
   });
 
   it('of the kernel, which tells everything, are the last ones', () => {
-    const archive = createArchive(1_000_000);
-    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(kernelLog(address)));
+    const archive = createLogArchive(1_000_000);
+    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(kernelLogSource(address)));
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3]) put(archive, a, `a${at}`, at);
     put(archive, b, 'b1', 1);
@@ -162,8 +162,8 @@ describe('lines of several logs', () => {
   });
 
   it('that were dropped before they were given are told with their count', () => {
-    const archive = createArchive(40_000);
-    const ring = archive.open(serviceLog('192.0.2.1', 'a'));
+    const archive = createLogArchive(40_000);
+    const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
     const merger = createMerger(all);
     put(archive, ring, 'first', 0);
     expect(taken(merger, [ring])).toEqual(['first']);
@@ -176,8 +176,8 @@ describe('lines of several logs', () => {
   });
 
   it('that were dropped in the midst of a look are not given as empty ones', () => {
-    const archive = createArchive(40_000);
-    const ring = archive.open(serviceLog('192.0.2.1', 'a'));
+    const archive = createLogArchive(40_000);
+    const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
     const merger = createMerger(all);
     for (let at = 1; at <= 100; at++) put(archive, ring, `line ${at}`, at);
     expect(taken(merger, [ring], 10)).toHaveLength(10);
@@ -189,8 +189,8 @@ describe('lines of several logs', () => {
   });
 
   it('of a time before any that are kept are not missed where only later ones were asked for', () => {
-    const archive = createArchive(40_000);
-    const ring = archive.open(kernelLog('192.0.2.1'));
+    const archive = createLogArchive(40_000);
+    const ring = archive.open(kernelLogSource('192.0.2.1'));
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
     expect(taken(createMerger({ ...all, since: 1999 }), [ring])).toHaveLength(2);
     expect(taken(createMerger({ ...all, tail: 2 }), [ring])).toHaveLength(2);

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { printedFormat } from '../../../source/commands/logs/format.ts';
 import { createMerger } from '../../../source/commands/logs/merger.ts';
 import { createOutput, createPrinter } from '../../../source/commands/logs/printer.ts';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 
 type Taken = (error?: NodeJS.ErrnoException) => void;
 
@@ -24,8 +24,8 @@ function openPipe() {
 }
 
 function openPrinter() {
-  const archive = createArchive(40_000);
-  const ring = archive.open(serviceLog('192.0.2.1', 'etcd'));
+  const archive = createLogArchive(40_000);
+  const ring = archive.open(serviceLogSource('192.0.2.1', 'etcd'));
   const test = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
   const merger = createMerger({ test, since: null, until: null, tail: null });
   const pipe = openPipe();

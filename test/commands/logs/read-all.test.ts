@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { readAll } from '../../../source/commands/logs/read-all.ts';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -26,7 +26,7 @@ const linesOf = (asked: readonly string[]): string =>
 
 afterEach(() => vi.useRealTimers());
 
-async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) => serviceLog(node, 'etcd'))) {
+async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) => serviceLogSource(node, 'etcd'))) {
   const calls: StreamCall[] = [];
   const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),
@@ -44,7 +44,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(endpoints), events);
-  const archive = createArchive(1_000_000);
+  const archive = createLogArchive(1_000_000);
   const { signal } = new AbortController();
   const cluster = { client, channel, stop: runner.stop };
   const readings = await readAll(sources, { cluster, archive, tail: 20, signal });
@@ -53,7 +53,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
     calls,
     readings,
     failures: readings.flatMap(({ source, failure }) => (failure ? [`${source.address}: ${failure.message}`] : [])),
-    shown: (node: string) => shownOf(archive, serviceLog(node, 'etcd')),
+    shown: (node: string) => shownOf(archive, serviceLogSource(node, 'etcd')),
     asked: calls.map((call) => call.nodes.length),
   };
 }
@@ -66,9 +66,9 @@ describe('the same log of many nodes', () => {
     expect(many.asked).toEqual([15, 15]);
     expect(many.failures).toEqual([]);
     for (const node of nodes) expect(many.shown(node)).toEqual(bothOf(node));
-    const few = nodes.slice(0, 8).map((node) => serviceLog(node, 'etcd'));
+    const few = nodes.slice(0, 8).map((node) => serviceLogSource(node, 'etcd'));
     expect((await read((call) => ({ stdout: linesOf(call.nodes) }), few)).asked).toEqual(Array(8).fill(1));
-    expect((await read(() => ({}), nodes.map(kernelLog))).asked).toEqual(Array(30).fill(1));
+    expect((await read(() => ({}), nodes.map(kernelLogSource))).asked).toEqual(Array(30).fill(1));
   });
 
   it('lacks those that are down, and no others', async () => {
@@ -92,7 +92,7 @@ describe('the same log of many nodes', () => {
     );
     const { stdout = '', stderr = '' } = recorded ?? {};
     const three = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
-    const sources = [...three, ...nodes.slice(0, 6)].map((node) => serviceLog(node, 'etcd'));
+    const sources = [...three, ...nodes.slice(0, 6)].map((node) => serviceLogSource(node, 'etcd'));
     const { failures, shown } = await read(
       ({ nodes: asked }) => ({
         stdout: stdout + linesOf(asked.filter((node) => !three.includes(node))),
@@ -145,7 +145,7 @@ describe('the same log of many nodes', () => {
   });
 
   it('comes through the next endpoint, also where the one that is down is one of the nodes', async () => {
-    const sources = ['192.0.2.201', ...nodes.slice(0, 9)].map((node) => serviceLog(node, 'etcd'));
+    const sources = ['192.0.2.201', ...nodes.slice(0, 9)].map((node) => serviceLogSource(node, 'etcd'));
     const { failures, asked, shown } = await read(
       (call) =>
         call.endpoint === '192.0.2.201'

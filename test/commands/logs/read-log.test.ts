@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -10,7 +10,7 @@ import type { StreamCall, TalosctlRunner } from '../../../source/talosctl/runner
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 
 const [first, second] = ['192.0.2.1', '192.0.2.2'];
-const etcd = serviceLog('192.0.2.9', 'etcd');
+const etcd = serviceLogSource('192.0.2.9', 'etcd');
 
 /** What one call prints, and how it ends. */
 interface Said {
@@ -39,7 +39,7 @@ function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster;
 
 async function read(say: (call: StreamCall) => Said, source = etcd, tail: number | null = null) {
   const { cluster, calls } = openCluster(say);
-  const archive = createArchive(1_000_000);
+  const archive = createLogArchive(1_000_000);
   const { signal } = new AbortController();
   const reading = await readLog(source, { cluster, archive, tail, signal });
   return { reading, calls, shown: shownOf(archive, source) };
@@ -52,7 +52,7 @@ describe('a log that is read once', () => {
     expect(whole.shown).toEqual(['a', 'b']);
     expect(whole.calls).toEqual([`logs etcd -e ${first} -n 192.0.2.9`]);
     expect((await read(() => ({}), etcd, 5)).calls).toEqual([`logs etcd --tail 5 -e ${first} -n 192.0.2.9`]);
-    expect((await read(() => ({}), kernelLog('192.0.2.9'), 5)).calls).toEqual([`dmesg -e ${first} -n 192.0.2.9`]);
+    expect((await read(() => ({}), kernelLogSource('192.0.2.9'), 5)).calls).toEqual([`dmesg -e ${first} -n 192.0.2.9`]);
   });
 
   it('comes through the next endpoint where one fails, without a repeated line', async () => {

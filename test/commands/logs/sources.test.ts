@@ -4,7 +4,7 @@ import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import { readWanted } from '../../../source/commands/logs/wanted.ts';
-import { sourceKey } from '../../../source/domain/logs/source.ts';
+import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { table } from '../../../source/simulator/go-format.ts';
 import { createChannel } from '../../../source/state/channel.ts';
@@ -41,7 +41,7 @@ async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly s
   const nodes = Object.entries(roles).map(([address, role]) => ({ address, name: address, role }));
   const notes: string[] = [];
   const { sources, isOne } = await resolveLogSources(readWanted(logs, 0), nodes, cluster, (text) => notes.push(text));
-  return { keys: sources.map(sourceKey), isOne, notes };
+  return { keys: sources.map(getLogSourceKey), isOne, notes };
 }
 
 const both = { a: 'controlplane', b: 'worker' } as const;

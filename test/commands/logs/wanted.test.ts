@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { type LogsWanted, readWanted, requestsHidden } from '../../../source/commands/logs/wanted.ts';
-import { matches } from '../../../source/domain/logs/filter.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import { matchesSearch } from '../../../source/domain/logs/filter.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { AppError } from '../../../source/text/errors.ts';
 
 const now = Date.UTC(2026, 10, 23, 4, 48, 21);
@@ -69,7 +69,11 @@ describe('what is to be printed', () => {
   it('--grep is a regular expression whose small letters match capitals', () => {
     const { scan } = wanted('--grep', 'time(d)? out|/var/').test;
     if (!scan) throw new Error('nothing is looked for');
-    expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matches(scan, line))).toEqual([true, true, false]);
+    expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matchesSearch(scan, line))).toEqual([
+      true,
+      true,
+      false,
+    ]);
   });
 
   it.each([
@@ -98,9 +102,9 @@ describe('what is to be printed', () => {
 });
 
 it('requests to the API of machined are hidden in a terminal, unless somebody looks for them', () => {
-  const [machined, kubelet] = ['machined', 'kubelet'].map((name) => serviceLog('192.0.2.1', name)) as [
-    ReturnType<typeof serviceLog>,
-    ReturnType<typeof serviceLog>,
+  const [machined, kubelet] = ['machined', 'kubelet'].map((name) => serviceLogSource('192.0.2.1', name)) as [
+    ReturnType<typeof serviceLogSource>,
+    ReturnType<typeof serviceLogSource>,
   ];
   const plain = wanted('-s', 'machined');
   expect(requestsHidden('columns', plain, [kubelet, machined])).toBe(true);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { jsonOutput, tableOutput } from '../../../source/commands/nodes/run.ts';
-import { loading } from '../../../source/domain/loaded.ts';
-import { newNode } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import { createNodeRecord } from '../../../source/domain/node.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { readSnapshot, unknownEtcd, unknownFacts } from '../../helpers/snapshot.ts';
 
 const silent = clusterOf(
-  ['a', 'b'].map((address) => ({ ...newNode(address, ['talosconfig']), contact: failingContact(2) })),
-  { clusterName: loading, etcdMembers: loading, answeredAt: {}, endpoint: null },
+  ['a', 'b'].map((address) => ({ ...createNodeRecord(address, ['talosconfig']), contact: failingContact(2) })),
+  { clusterName: loadingState, etcdMembers: loadingState, answeredAt: {}, endpoint: null },
 );
 const degraded = clusterOf([
   homelabNode('ryzen'),

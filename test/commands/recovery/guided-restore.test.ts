@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { occasionName } from '../../../source/domain/snapshot-names.ts';
+import { buildPreChangeFileName } from '../../../source/domain/snapshot-names.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
@@ -260,7 +260,7 @@ it('deletes what an earlier restore has saved, but only once this one has finish
   const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
   lab.store.setState({ clusterKey: owner.key });
   const folder = path.join(lab.folder, 'snapshots');
-  const old = occasionName(owner, { at: Date.UTC(2026, 5, 1), revision: 5 }, 'wipe');
+  const old = buildPreChangeFileName(owner, { at: Date.UTC(2026, 5, 1), revision: 5 }, 'wipe');
   mkdirSync(folder);
   writeFileSync(path.join(folder, old), '');
   const saves = () => readdirSync(folder).filter((name) => name.endsWith('.db'));

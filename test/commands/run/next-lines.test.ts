@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import { fullRunStatusLines, signOfLife } from '../../../source/commands/run/standing-lines.ts';
 import { plainLine } from '../../../source/commands/shared/dialogue.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { pick, seeded } from '../../../source/simulator/seeded.ts';
@@ -225,7 +225,7 @@ it('has harmless words for whatever happens, also with hostile names', () => {
   const hostile = '\x1b[2Jin\ntel\u202e';
   const nodes = [runNode(hostile, '10.0.0.1'), runNode('pi', '10.0.0.2', 'worker')];
   for (let run = 0; run < 300; run++) {
-    let state = begin(runPlan({ nodes })).state;
+    let state = initRunState(runPlan({ nodes })).state;
     let before: RunView = none;
     for (let event = 0; event < 25; event++) {
       const now = ours(state, { step: state.step ? followed(state) : null });
@@ -239,7 +239,7 @@ it('has harmless words for whatever happens, also with hostile names', () => {
         expect(line).not.toMatch(/undefined|null|NaN|\[object/);
       }
       before = now;
-      state = advance(state, any(eventsFor(state, any))).state;
+      state = advanceRun(state, any(eventsFor(state, any))).state;
     }
   }
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getRunStateKey, runQuestion } from '../../../source/commands/run/run-question.ts';
 import { questionLines } from '../../../source/commands/shared/question.ts';
-import type { Choice, RunState } from '../../../source/domain/run/types.ts';
+import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '../../domain/run/run-lab.ts';
 import { ours } from '../upgrade/plain/plain-lab.ts';
@@ -12,7 +12,7 @@ const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
-const wanted = (state: RunState, choice: Choice) =>
+const wanted = (state: RunState, choice: RunUserChoice) =>
   runQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
 
 describe('the question of a run', () => {

@@ -8,7 +8,7 @@ import {
 } from '../../../source/commands/health/output.ts';
 import { namedNodes } from '../../../source/commands/shared/read-cluster.ts';
 import { reportJson, reportText } from '../../../source/commands/views/run.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
 import { selectNodeNames } from '../../../source/state/selectors.ts';
@@ -18,7 +18,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { failedKubelet, states } from '../../helpers/states.ts';
 
-const silent = homelabNode('m1mac', { services: loading }, { contact: failingContact(2) });
+const silent = homelabNode('m1mac', { services: loadingState }, { contact: failingContact(2) });
 
 describe('services', () => {
   const inputOf = (all: readonly NodeRecord[]) => {

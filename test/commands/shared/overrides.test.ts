@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { previewLines, previewOfPlan } from '../../../source/commands/actions/preview.ts';
 import { planLines } from '../../../source/commands/apply/plan.ts';
 import { confirmOverrides, namedOverrides } from '../../../source/commands/shared/overrides.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride } from '../../../source/domain/power/types.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
@@ -19,7 +19,7 @@ function planWith(overrides: readonly PowerOverride[]) {
     storage: ['ceph', 'longhorn'].map((id) => ({ id, title: id, problem: 'forbidden' })),
   });
   const survey = { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } };
-  return makePowerPlan({ ...input, survey }, { task, addresses: [node.address], overrides });
+  return buildPowerPlan({ ...input, survey }, { task, addresses: [node.address], overrides });
 }
 
 const overriding = (...keys: readonly string[]) => planWith(namedOverrides(planWith([]), keys));

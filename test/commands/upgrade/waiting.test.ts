@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { reportSlowSurvey } from '../../../source/commands/upgrade/run.ts';
-import { initialSurvey, type Survey } from '../../../source/domain/preflight/survey.ts';
+import { createEmptySurvey, type PlanSurvey } from '../../../source/domain/preflight/survey.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -10,14 +10,14 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-function waiting(survey: Survey, name: string): Survey {
+function waiting(survey: PlanSurvey, name: string): PlanSurvey {
   const steps = [{ name, state: 'waiting', message: null } as const];
   const health = { status: 'ok', at: 0, value: { steps, isOver: false, problem: null } } as const;
   return { ...survey, cluster: { ...survey.cluster, health } };
 }
 
 function open() {
-  const survey = createStore<Survey>()(() => initialSurvey([{ path: 'talosctl', minor: null }]));
+  const survey = createStore<PlanSurvey>()(() => createEmptySurvey([{ path: 'talosctl', minor: null }]));
   const said: string[] = [];
   const stop = reportSlowSurvey(survey, (text) => said.push(text));
   return { survey, said, stop };

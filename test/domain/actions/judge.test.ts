@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeStepTimeout, judge } from '../../../source/domain/actions/judge.ts';
+import { describeStepTimeout, evaluateActionStep } from '../../../source/domain/actions/judge.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import {
   createEmptyObservation,
@@ -7,7 +7,7 @@ import {
   type StepObservation,
 } from '../../../source/domain/actions/sight.ts';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
-import type { Service } from '../../../source/domain/node.ts';
+import type { TalosService } from '../../../source/domain/node.ts';
 import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
 import { memberId } from '../../helpers/nodes.ts';
 import { inputOf, intel, ryzen, serviceOf, serviceRequest, status } from './lab.ts';
@@ -27,7 +27,7 @@ function judged(
 ) {
   const [step] = planAction(request, inputOf()).steps;
   if (!step) throw new Error('no step');
-  return judge(request, step, {
+  return evaluateActionStep(request, step, {
     now: sight(now),
     before: null,
     startedAt,
@@ -40,7 +40,7 @@ function judged(
 describe('a service', () => {
   const ofKubelet = (
     verb: ServiceVerb,
-    changes: Partial<Service>,
+    changes: Partial<TalosService>,
     rest: Partial<Omit<StepEvaluationContext, 'now'>> = {},
   ) => {
     const service = serviceOf('kubelet', { changedAt: startedAt + 4000, ...changes });
@@ -116,7 +116,7 @@ describe('a service', () => {
 
   it('stopped', () => {
     const stop = serviceRequest('ext-x', 'stop', intel);
-    const ofExtension = (changes: Partial<Service>, isLost = false) =>
+    const ofExtension = (changes: Partial<TalosService>, isLost = false) =>
       judged(stop, { service: serviceOf('ext-x', changes) }, { isLost });
     expect(ofExtension({ state: 'Finished' })).toEqual({ is: 'so', words: 'ext-x is stopped' });
     expect(ofExtension({ state: 'Finished' }, true).words).toBe(

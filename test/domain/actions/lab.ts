@@ -1,6 +1,6 @@
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { ActionRequest, ActionStep } from '../../../source/domain/actions/types.ts';
-import type { EtcdStatus, NodeRecord, Service } from '../../../source/domain/node.ts';
+import type { EtcdStatus, NodeRecord, TalosService } from '../../../source/domain/node.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';
@@ -15,7 +15,7 @@ export type Name = 'ryzen' | 'intel' | 'm1mac';
 /** For an hour. */
 export const silent = { contact: { ...failingContact(5), since: readAt - 3_600_000 } } as const;
 
-export function serviceOf(id: string, changes: Partial<Service> = {}): Service {
+export function serviceOf(id: string, changes: Partial<TalosService> = {}): TalosService {
   const message = 'Health check successful';
   return { id, state: 'Running', health: 'OK', message, changedAt: readAt - 60_000, ...changes };
 }

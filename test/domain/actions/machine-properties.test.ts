@@ -1,8 +1,17 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { advanceAction, isActionInProgress, startAction } from '../../../source/domain/actions/machine.ts';
+import {
+  createInitialActionState,
+  isActionInProgress,
+  reduceActionEvent,
+} from '../../../source/domain/actions/machine.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import type { ActionAdvance, ActionEvent, ActionState, CommandEnd } from '../../../source/domain/actions/types.ts';
+import type {
+  ActionCommandOutcome,
+  ActionEvent,
+  ActionState,
+  ActionTransition,
+} from '../../../source/domain/actions/types.ts';
 import { inputOf, intel, m1mac, ryzen, serviceRequest } from './lab.ts';
 
 const plan = planAction(serviceRequest('kubelet', 'restart', intel, ryzen, m1mac), inputOf());
@@ -21,7 +30,7 @@ interface Draw {
   readonly isBlocked: boolean;
   readonly isOther: boolean;
   readonly isGoalReached: boolean;
-  readonly end: CommandEnd;
+  readonly end: ActionCommandOutcome;
 }
 
 const draws: fc.Arbitrary<Draw> = fc.record({
@@ -43,7 +52,7 @@ const draws: fc.Arbitrary<Draw> = fc.record({
   isBlocked: fc.integer({ min: 0, max: 5 }).map((number) => number === 0),
   isOther: fc.integer({ min: 0, max: 9 }).map((number) => number === 0),
   isGoalReached: fc.integer({ min: 0, max: 3 }).map((number) => number > 0),
-  end: fc.constantFrom<CommandEnd>(
+  end: fc.constantFrom<ActionCommandOutcome>(
     { kind: 'taken' },
     { kind: 'taken' },
     { kind: 'refused', words: 'no' },
@@ -101,7 +110,7 @@ interface Onlooker {
 
 const add = (counts: Map<string, number>, key: string) => counts.set(key, (counts.get(key) ?? 0) + 1);
 
-function noteStarts(before: ActionState, effects: ActionAdvance['effects'], seen: Onlooker): void {
+function noteStarts(before: ActionState, effects: ActionTransition['effects'], seen: Onlooker): void {
   for (const effect of effects) {
     if (effect.type !== 'start') continue;
     add(seen.started, effect.step.key);
@@ -113,7 +122,7 @@ function noteStarts(before: ActionState, effects: ActionAdvance['effects'], seen
   }
 }
 
-function claims(before: ActionState, event: ActionEvent, { state, effects }: ActionAdvance, seen: Onlooker): void {
+function claims(before: ActionState, event: ActionEvent, { state, effects }: ActionTransition, seen: Onlooker): void {
   const own = before.plan.steps[before.at];
   const isAsked = before.progress[before.at]?.state === 'confirming';
   if (event.type === 'confirmed' && isAsked && event.ticket === before.ticket && event.typed === own?.word) {
@@ -140,10 +149,10 @@ it('whatever comes, in whatever order', () => {
   fc.assert(
     fc.property(fc.array(draws, { minLength: 1, maxLength: 80, size: 'max' }), (sequence) => {
       const seen: Onlooker = { started: new Map(), confirmed: new Map() };
-      let { state } = startAction(plan);
+      let { state } = createInitialActionState(plan);
       sequence.forEach((draw, index) => {
         const event = eventOf(draw, state);
-        const next = advanceAction(state, event, index);
+        const next = reduceActionEvent(state, event, index);
         claims(state, event, next, seen);
         state = next.state;
       });
@@ -157,7 +166,7 @@ it('whatever comes, in whatever order', () => {
           state.progress[state.at]?.state === 'working'
             ? { type: 'ended', ticket, end: { kind: 'refused', words: 'no' } }
             : { type: 'watched', ticket, isGoalReached: false, words: 'no' };
-        state = advanceAction(state, isActionInProgress(state) ? end : { type: 'skipped' }, 0).state;
+        state = reduceActionEvent(state, isActionInProgress(state) ? end : { type: 'skipped' }, 0).state;
       }
       hold(state.isOver && !isActionInProgress(state), 'it ends');
     }),

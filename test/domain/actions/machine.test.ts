@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { advanceAction, startAction } from '../../../source/domain/actions/machine.ts';
+import { createInitialActionState, reduceActionEvent } from '../../../source/domain/actions/machine.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { ActionEvent, ActionState, ActionStep } from '../../../source/domain/actions/types.ts';
 import { inputOf, intel, ryzen, serviceRequest } from './lab.ts';
@@ -12,8 +12,8 @@ type Told<E> = E extends { readonly ticket: number } ? Omit<E, 'ticket'> & { rea
 
 function stateAfter(...events: readonly Told<ActionEvent>[]): ActionState {
   return events.reduce(
-    (state, event) => advanceAction(state, { ticket: state.ticket, ...event } as ActionEvent, 1000).state,
-    startAction(plan).state,
+    (state, event) => reduceActionEvent(state, { ticket: state.ticket, ...event } as ActionEvent, 1000).state,
+    createInitialActionState(plan).state,
   );
 }
 
@@ -24,16 +24,16 @@ const watched = { type: 'watched', isGoalReached: true, words: 'kubelet runs and
 const states = ({ progress }: ActionState) => progress.map(({ state }) => state);
 
 it('each step: checked, asked for, done, looked after; then the next', () => {
-  const begun = startAction(plan);
+  const begun = createInitialActionState(plan);
   expect(begun.effects).toEqual([{ type: 'check', ticket: 1, index: 0 }]);
-  const asked = advanceAction(begun.state, { ...checked, ticket: 1 }, 10);
+  const asked = reduceActionEvent(begun.state, { ...checked, ticket: 1 }, 10);
   expect([states(asked.state), asked.effects]).toEqual([['confirming', 'waiting'], []]);
-  const started = advanceAction(asked.state, { ...confirmed, ticket: 2 }, 20);
+  const started = reduceActionEvent(asked.state, { ...confirmed, ticket: 2 }, 20);
   expect(started.effects).toEqual([{ type: 'start', ticket: 3, step: first }]);
   expect(started.state.progress[0]).toMatchObject({ state: 'working', startedAt: 20 });
-  const watching = advanceAction(started.state, { ...taken, ticket: 3 }, 30);
+  const watching = reduceActionEvent(started.state, { ...taken, ticket: 3 }, 30);
   expect(watching.effects).toEqual([{ type: 'watch', ticket: 4, step: first, lost: null, startedAt: 20 }]);
-  const next = advanceAction(watching.state, { ...watched, ticket: 4 }, 40);
+  const next = reduceActionEvent(watching.state, { ...watched, ticket: 4 }, 40);
   expect(next.state.progress[0]).toEqual({
     state: 'done',
     words: 'kubelet runs and is healthy',
@@ -52,7 +52,7 @@ it('is over after the last', () => {
 
 it.each(['', 'y', 'Intel', 'intel ', ' intel', 'ryzen', 'inte'])('%j does not confirm', (typed) => {
   const asked = stateAfter(checked);
-  expect(advanceAction(asked, { type: 'confirmed', ticket: asked.ticket, typed }, 0)).toEqual({
+  expect(reduceActionEvent(asked, { type: 'confirmed', ticket: asked.ticket, typed }, 0)).toEqual({
     state: asked,
     effects: [],
   });
@@ -61,9 +61,9 @@ it.each(['', 'y', 'Intel', 'intel ', ' intel', 'ryzen', 'inte'])('%j does not co
 it('a late answer changes nothing', () => {
   const asked = stateAfter(checked);
   const working = stateAfter(checked, confirmed);
-  expect(advanceAction(asked, { ...confirmed, ticket: asked.ticket - 1 }, 0).state).toBe(asked);
-  expect(advanceAction(working, { ...confirmed, ticket: asked.ticket }, 0).state).toBe(working);
-  expect(advanceAction(working, { ...taken, ticket: asked.ticket }, 0).state).toBe(working);
+  expect(reduceActionEvent(asked, { ...confirmed, ticket: asked.ticket - 1 }, 0).state).toBe(asked);
+  expect(reduceActionEvent(working, { ...confirmed, ticket: asked.ticket }, 0).state).toBe(working);
+  expect(reduceActionEvent(working, { ...taken, ticket: asked.ticket }, 0).state).toBe(working);
 });
 
 describe('a refusal', () => {
@@ -74,8 +74,8 @@ describe('a refusal', () => {
     const state = stateAfter(refused);
     expect(state.progress[0]).toMatchObject({ state: 'failed', words: blocked[0], startedAt: null });
     expect(state.plan.steps[0]?.blocked).toEqual(blocked);
-    expect(advanceAction(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
-    const again = advanceAction(state, { type: 'retried' }, 0);
+    expect(reduceActionEvent(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
+    const again = reduceActionEvent(state, { type: 'retried' }, 0);
     expect(again.effects).toEqual([{ type: 'check', ticket: state.ticket + 1, index: 0 }]);
   });
 
@@ -96,7 +96,7 @@ describe('a refusal', () => {
     const end = { kind: 'refused', words: 'not yet', refusal: 'too-early' } as const;
     const state = stateAfter(checked, confirmed, { type: 'ended', end });
     expect(state.progress[0]?.refusal).toBe('too-early');
-    expect(advanceAction(state, { type: 'retried' }, 0).state.progress[0]?.refusal).toBeUndefined();
+    expect(reduceActionEvent(state, { type: 'retried' }, 0).state.progress[0]?.refusal).toBeUndefined();
   });
 
   it('by talosctl', () => {
@@ -116,7 +116,7 @@ describe('a refusal', () => {
 it('a lost answer is looked after, and said', () => {
   const asked = stateAfter(checked, confirmed);
   const end = { kind: 'lost', words: 'no response within 120 s' } as const;
-  const lost = advanceAction(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
+  const lost = reduceActionEvent(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
   expect(lost.effects).toMatchObject([{ type: 'watch', lost: 'no response within 120 s' }]);
   expect(lost.state.progress[0]?.words).toBe('the response was lost (no response within 120 s); checking again');
 });
@@ -130,7 +130,7 @@ it('what is waited for is told; to a question nothing is', () => {
 
 it('a question that has grown old is checked again', () => {
   const state = stateAfter(checked);
-  const { state: next, effects } = advanceAction(state, { type: 'outdated', ticket: state.ticket }, 0);
+  const { state: next, effects } = reduceActionEvent(state, { type: 'outdated', ticket: state.ticket }, 0);
   expect([states(next), effects]).toEqual([
     ['checking', 'waiting'],
     [{ type: 'check', ticket: state.ticket + 1, index: 0 }],
@@ -139,8 +139,8 @@ it('a question that has grown old is checked again', () => {
 
 it('what is under way cannot be left', () => {
   for (const state of [stateAfter(checked, confirmed), stateAfter(checked, confirmed, taken)]) {
-    expect(advanceAction(state, { type: 'skipped' }, 0).state).toBe(state);
-    expect(advanceAction(state, { type: 'retried' }, 0).state).toBe(state);
+    expect(reduceActionEvent(state, { type: 'skipped' }, 0).state).toBe(state);
+    expect(reduceActionEvent(state, { type: 'retried' }, 0).state).toBe(state);
   }
 });
 
@@ -148,7 +148,7 @@ describe('closed', () => {
   it('gives up what was not begun', () => {
     const state = stateAfter(checked, { type: 'closed' });
     expect([states(state), state.isOver]).toEqual([['skipped', 'skipped'], true]);
-    expect(advanceAction(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
+    expect(reduceActionEvent(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
     expect(stateAfter(checked, { type: 'closed' }, { type: 'retried' })).toEqual(state);
   });
 
@@ -167,9 +167,9 @@ describe('closed', () => {
 });
 
 it('a step twice is refused', () => {
-  expect(() => startAction({ ...plan, steps: [first, first] })).toThrow(RangeError);
+  expect(() => createInitialActionState({ ...plan, steps: [first, first] })).toThrow(RangeError);
 });
 
 it('nothing to do is over at once', () => {
-  expect(startAction({ ...plan, steps: [] })).toMatchObject({ state: { isOver: true }, effects: [] });
+  expect(createInitialActionState({ ...plan, steps: [] })).toMatchObject({ state: { isOver: true }, effects: [] });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import { bytesText } from '../../../source/domain/bytes.ts';
+import { formatBytes } from '../../../source/domain/bytes.ts';
 import { homelabNode, memberId } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, silent, status, stepOf } from './lab.ts';
@@ -27,7 +27,7 @@ it.each([
   [999_600_000, '1.0 GB'],
   [8e15, '8000 TB'],
 ])('%d bytes are %s', (bytes, text) => {
-  expect(bytesText(bytes)).toBe(text);
+  expect(formatBytes(bytes)).toBe(text);
 });
 
 describe('defragment', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findNodeDeletionBlockers } from '../../../source/domain/actions/plan-node-object.ts';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { type NodeRecord, newNode } from '../../../source/domain/node.ts';
+import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
 import { failingContact, homelabMembers, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
@@ -56,7 +56,7 @@ describe('remove a member', () => {
   });
 
   it('that has never responded to this session: the time of its failure is unknown', () => {
-    const unseen = { ...newNode(m1mac, ['etcd']), contact: failingContact(2) };
+    const unseen = { ...createNodeRecord(m1mac, ['etcd']), contact: failingContact(2) };
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), unseen];
     const input = makeInput({ nodes, etcd: summarizeEtcd(nodes, ok(homelabMembers)) });
     expect(stepOf(remove(memberId('m1mac')), input).warnings[0]).toMatch(/^it is unknown how long .* has been down;/);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { judge } from '../../../source/domain/actions/judge.ts';
+import { evaluateActionStep } from '../../../source/domain/actions/judge.ts';
 import { createEmptyObservation } from '../../../source/domain/actions/sight.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { inputOf, type Name, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
@@ -12,7 +12,7 @@ const leaderless = (name: Name): NodeRecord => homelabNode(name, { etcdStatus: s
 function empty(name: Name): NodeRecord {
   const node = homelabNode(name);
   const services = ok([serviceOf('etcd', { state: 'Preparing' })]);
-  return { ...node, facts: { ...node.facts, services, etcdStatus: loading } };
+  return { ...node, facts: { ...node.facts, services, etcdStatus: loadingState } };
 }
 
 const gone = (name: Name): NodeRecord => homelabNode(name, {}, silent);
@@ -35,7 +35,7 @@ it('only the ETCD partition is wiped if there is one', () => {
 
 it('an etcd that is healthy, and only does not tell its status, is not wiped', () => {
   const mute = (health: 'OK' | 'Fail') =>
-    homelabNode('ryzen', { etcdStatus: loading, services: [serviceOf('etcd', { health })] });
+    homelabNode('ryzen', { etcdStatus: loadingState, services: [serviceOf('etcd', { health })] });
   const blocked = (health: 'OK' | 'Fail') => stepOf(wipe, after({ ryzen: mute(health) })).blocked;
   expect(blocked('OK')).toContain('etcd on ryzen is healthy, although its status cannot be read');
   expect(blocked('Fail').join()).not.toContain('although');
@@ -81,7 +81,7 @@ it('a machine is wiped once it is back and its etcd waits', () => {
     isLost: false,
     heldMs,
   });
-  const is = (changes: object, heldMs = 0) => judge(wipe, step, looked(changes, heldMs)).is;
+  const is = (changes: object, heldMs = 0) => evaluateActionStep(wipe, step, looked(changes, heldMs)).is;
   expect(is({ answers: false })).toBe('not yet');
   expect(is({ service: serviceOf('etcd') })).toBe('not yet');
   // One with data prepares its start, too.

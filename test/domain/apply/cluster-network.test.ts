@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { clusterNetworkNotes } from '../../../source/domain/apply/cluster-network.ts';
+import { listClusterNetworkWarnings } from '../../../source/domain/apply/cluster-network.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const old = (fields: string) => `cluster: {network: {${fields}}}`;
 const document = (fields: string) => `cluster: {}\n---\n{apiVersion: v1alpha1, kind: KubeNetworkConfig, ${fields}}`;
-const notes = (before: string, after: string) => clusterNetworkNotes(documentsOf(before), documentsOf(after));
+const notes = (before: string, after: string) => listClusterNetworkWarnings(documentsOf(before), documentsOf(after));
 
 const own = 'podSubnets: [10.42.0.0/16]';
 

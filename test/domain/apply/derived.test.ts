@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { type Derived, derivedChanges, derivedTypes } from '../../../source/domain/apply/derived.ts';
-import { derivedValues } from '../../../source/domain/apply/derived-values.ts';
+import {
+  type DerivedValuesByPath,
+  describeDerivedChanges,
+  listAffectedResourceTypes,
+} from '../../../source/domain/apply/derived.ts';
+import { collectDerivedValues } from '../../../source/domain/apply/derived-values.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 describe('the effect of a change is in', () => {
   const typesOf = (folder: string, version: string | null) =>
-    derivedTypes(compareConfigurations(documentsOf(folder), [], publicKeyOf), version).join(' ');
+    listAffectedResourceTypes(compareConfigurations(documentsOf(folder), [], publicKeyOf), version).join(' ');
 
   it.each([
     ['machine: {sysctls: {a: 1}}', 'v1.10.0', 'kernelparamstatuses'],
@@ -27,15 +31,15 @@ describe('the effect of a change is in', () => {
 });
 
 describe('what changed', () => {
-  const none: Derived = new Map();
+  const none: DerivedValuesByPath = new Map();
   const changes = (type: string, before: readonly [id: string, spec: unknown][], now: typeof before) => {
     const [was, is] = [before, now].map((list) =>
-      derivedValues(
+      collectDerivedValues(
         type,
         list.map(([id, spec]) => ({ id, spec })),
       ),
     );
-    return derivedChanges([was ?? none, was ?? none], is ?? none);
+    return describeDerivedChanges([was ?? none, was ?? none], is ?? none);
   };
   const pod = (image: string, command: readonly string[], version: string) => ({
     metadata: { annotations: { 'talos.dev/config-version': version } },
@@ -68,9 +72,9 @@ describe('what changed', () => {
 
   it('leaves out what changed before, too, and the links of pods', () => {
     const values = ['up', 'down', 'up'].map((state) =>
-      derivedValues('linkstatuses', [{ id: 'enp5s0', spec: { operationalState: state, mtu: 1500 } }]),
-    ) as [Derived, Derived, Derived];
-    expect(derivedChanges([values[0], values[1]], values[2])).toEqual([]);
+      collectDerivedValues('linkstatuses', [{ id: 'enp5s0', spec: { operationalState: state, mtu: 1500 } }]),
+    ) as [DerivedValuesByPath, DerivedValuesByPath, DerivedValuesByPath];
+    expect(describeDerivedChanges([values[0], values[1]], values[2])).toEqual([]);
     expect(changes('linkstatuses', [], [['veth1', { kind: 'veth', mtu: 1 }]])).toEqual([]);
     expect(changes('routestatuses', [], [['inet4/a', { outLinkName: 'cali1', table: 'main' }]])).toEqual([]);
   });
@@ -84,11 +88,13 @@ describe('what changed', () => {
       spec: { value },
     });
     const found = [
-      ...derivedValues('manifests', [{ id: '1', spec: [object('Secret', secret), object('ConfigMap', secret)] }]),
-      ...derivedValues('staticpods', [{ id: 'api', spec: pod('a', ['--token', secret], secret) }]),
-      ...derivedValues('staticpods', [{ id: 'api', spec: pod('a', [`--token=${secret}`], secret) }]),
-      ...derivedValues('kernelparamstatuses', [{ id: 'net.tcp_fastopen_key', spec: { current: secret } }]),
-      ...derivedValues('registryconfigs', [{ id: 'r', spec: { auths: { a: { password: secret } } } }]),
+      ...collectDerivedValues('manifests', [
+        { id: '1', spec: [object('Secret', secret), object('ConfigMap', secret)] },
+      ]),
+      ...collectDerivedValues('staticpods', [{ id: 'api', spec: pod('a', ['--token', secret], secret) }]),
+      ...collectDerivedValues('staticpods', [{ id: 'api', spec: pod('a', [`--token=${secret}`], secret) }]),
+      ...collectDerivedValues('kernelparamstatuses', [{ id: 'net.tcp_fastopen_key', spec: { current: secret } }]),
+      ...collectDerivedValues('registryconfigs', [{ id: 'r', spec: { auths: { a: { password: secret } } } }]),
     ];
     expect(found.length).toBeGreaterThan(5);
     expect(JSON.stringify(found)).not.toContain(secret);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { withOwnName, withOwnValues } from '../../../source/domain/apply/own-values.ts';
+import { withNodeHostname, withNodeValues } from '../../../source/domain/apply/own-values.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import type { Deletion } from '../../../source/domain/drift/difference.ts';
+import type { ConfigDeletion } from '../../../source/domain/drift/difference.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
-const merged = (folder: string, node: string, ...deletions: readonly Deletion[]) =>
-  withOwnValues(documentsOf(folder), documentsOf(node), deletions, publicKeyOf);
+const merged = (folder: string, node: string, ...deletions: readonly ConfigDeletion[]) =>
+  withNodeValues(documentsOf(folder), documentsOf(node), deletions, publicKeyOf);
 
 const machine = (text: string): string => `machine: {${text}}`;
 
@@ -15,10 +15,10 @@ it.each([
 ])('a node keeps its name in %s if the folder has none', (_, document, inMain) => {
   const stable = '\n---\napiVersion: v1alpha1\nkind: HostnameConfig\nauto: stable\n';
   const node = documentsOf(`${machine(inMain)}${document}`);
-  const named = withOwnName(documentsOf(`${machine('')}${stable}`), node);
+  const named = withNodeHostname(documentsOf(`${machine('')}${stable}`), node);
   expect(compareConfigurations(named, node, publicKeyOf)).toEqual([]);
   const other = documentsOf(`${machine('')}${stable.replace('auto: stable', 'hostname: intel')}`);
-  expect(withOwnName(other, node)).toEqual(other);
+  expect(withNodeHostname(other, node)).toEqual(other);
 });
 
 describe('the configuration of the folder with what only the node has', () => {
@@ -68,7 +68,7 @@ describe('the configuration of the folder with what only the node has', () => {
     expect(merged(narrow ?? '', wide ?? '')).toEqual(documentsOf(narrow ?? ''));
   });
 
-  const label: Deletion = { kind: 'v1alpha1', name: null, path: ['machine', 'nodeLabels', 'c'] };
+  const label: ConfigDeletion = { kind: 'v1alpha1', name: null, path: ['machine', 'nodeLabels', 'c'] };
   const mirror = 'apiVersion: v1alpha1\nkind: RegistryMirrorConfig\nname: docker.io\n';
 
   it('keeps documents, unless the folder deletes them', () => {

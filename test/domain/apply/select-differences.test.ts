@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { neededUpgrade, selectDifferences } from '../../../source/domain/apply/differences.ts';
-import type { Difference } from '../../../source/domain/drift/difference.ts';
+import { findNeededUpgrade, selectDifferencesToApply } from '../../../source/domain/apply/differences.ts';
+import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 
 /** @param place - as "v1alpha1 machine.kubelet.image" */
-function difference(place: string, folder: unknown, node: unknown): Difference {
+function difference(place: string, folder: unknown, node: unknown): ConfigDifference {
   const [kind = '', path = ''] = place.split(' ');
   return { kind, name: null, path: path.split('.'), folder, node, isSecret: false };
 }
@@ -33,7 +33,7 @@ describe('what a new configuration does not bring', () => {
     ],
   ])('%s', (place, folder, node, note) => {
     const one = difference(place, folder, node);
-    expect(selectDifferences([one], false)).toEqual({ applied: [], notes: [note] });
+    expect(selectDifferencesToApply([one], false)).toEqual({ applied: [], notes: [note] });
   });
 });
 
@@ -45,14 +45,14 @@ it.each([
   ['v1alpha1 machine.kubelet.image', 'mirror.example/kubelet:v1.36.1', kubelet('v1.36.1')],
 ])('it brings %s', (place, folder, node) => {
   const one = difference(place, folder, node);
-  expect(selectDifferences([one], false)).toEqual({ applied: [one], notes: [] });
+  expect(selectDifferencesToApply([one], false)).toEqual({ applied: [one], notes: [] });
 });
 
 it('several images of one version are named together', () => {
   const images = ['machine.kubelet.image', 'cluster.apiServer.image', 'cluster.proxy.image'].map((place) =>
     difference(`v1alpha1 ${place}`, 'a/b:v1.36.1', 'a/b:v1.35.0'),
   );
-  expect(selectDifferences(images, false).notes).toEqual([
+  expect(selectDifferencesToApply(images, false).notes).toEqual([
     'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
   ]);
 });
@@ -62,7 +62,7 @@ it('it brings Kubernetes versions if asked to, but never what runs', () => {
     difference('v1alpha1 machine.kubelet.image', kubelet('v1.36.1'), kubelet('v1.35.0')),
     difference('running Talos', 'v1.13.3', 'v1.13.1'),
   ];
-  expect(selectDifferences([image, runs], true)).toEqual({ applied: [image], notes: [] });
+  expect(selectDifferencesToApply([image, runs], true)).toEqual({ applied: [image], notes: [] });
 });
 
 describe('what needs an upgrade', () => {
@@ -75,7 +75,7 @@ describe('what needs an upgrade', () => {
 
   it('leads to the image that the folder names', () => {
     const image = `factory.talos.dev/metal-installer/${schematics[1]}:v1.13.3`;
-    expect(neededUpgrade(found, image)).toEqual({
+    expect(findNeededUpgrade(found, image)).toEqual({
       target: { version: 'v1.13.3', image },
       note: `needs an upgrade (Talos v1.13.1 → v1.13.3, schematic aaaaaaaa… → bbbbbbbb…): press u, or run talos-tui upgrade --image ${image}`,
     });
@@ -84,16 +84,18 @@ describe('what needs an upgrade', () => {
   it('is no way back after an upgrade that the folder does not know of', () => {
     const talos = difference('running Talos', 'v1.13.3', 'v1.13.9');
     const image = 'factory.talos.dev/installer/bbb:v1.13.3';
-    expect(neededUpgrade([talos], image)).toBeNull();
-    expect(selectDifferences([talos], false).notes).toEqual(['Talos stays at v1.13.9: v1.13.3 would downgrade Talos']);
+    expect(findNeededUpgrade([talos], image)).toBeNull();
+    expect(selectDifferencesToApply([talos], false).notes).toEqual([
+      'Talos stays at v1.13.9: v1.13.3 would downgrade Talos',
+    ]);
     const schematic = difference('running schematic', 'bbb', 'aaa');
-    expect(neededUpgrade([talos, schematic], image)?.target).toEqual({
+    expect(findNeededUpgrade([talos, schematic], image)?.target).toEqual({
       version: 'v1.13.9',
       image: 'factory.talos.dev/installer/bbb:v1.13.9',
     });
   });
 
   it('is nothing else', () => {
-    expect(neededUpgrade(found.slice(2), null)).toBeNull();
+    expect(findNeededUpgrade(found.slice(2), null)).toBeNull();
   });
 });

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { valueChanges } from '../../../source/domain/apply/differences.ts';
+import { toValueChanges } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const changes = (wanted: string, node: string) => {
   const documents = documentsOf(wanted);
   const found = compareConfigurations(documents, documentsOf(node), publicKeyOf);
-  return valueChanges(found, documents).map(({ kind, name, path, value }) => [
+  return toValueChanges(found, documents).map(({ kind, name, path, value }) => [
     [kind, name, ...path].filter((part) => part !== null).join(' '),
     value,
   ]);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  beganAt,
-  type Followed,
-  follow,
+  getChangeStartTime,
+  getReportableTime,
   type KeyedObservation,
   markReported,
-  tellableAt,
+  type TrackedChange,
+  trackObservation,
 } from '../../../source/domain/changes/follow.ts';
 
 const steadyMs = 10;
@@ -17,12 +17,12 @@ const worse: KeyedObservation = { key: 'unhealthy', gravity: 3 };
 function seen(
   reported: KeyedObservation,
   ...looks: readonly (readonly [number, KeyedObservation | null])[]
-): Followed<KeyedObservation> {
-  const start = markReported(follow(undefined, reported, 0, steadyMs));
-  return looks.reduce((followed, [at, look]) => follow(followed, look, at, steadyMs), start);
+): TrackedChange<KeyedObservation> {
+  const start = markReported(trackObservation(undefined, reported, 0, steadyMs));
+  return looks.reduce((followed, [at, look]) => trackObservation(followed, look, at, steadyMs), start);
 }
 
-const toldFrom = (followed: Followed<KeyedObservation>) => tellableAt(followed, steadyMs);
+const toldFrom = (followed: TrackedChange<KeyedObservation>) => getReportableTime(followed, steadyMs);
 
 describe('a change', () => {
   it('is told once it has lasted', () => {
@@ -35,15 +35,15 @@ describe('a change', () => {
 
   it('is told from its beginning if it gets worse', () => {
     const followed = seen(well, [100, bad], [104, worse]);
-    expect([toldFrom(followed), beganAt(followed)]).toEqual([110, 100]);
+    expect([toldFrom(followed), getChangeStartTime(followed)]).toEqual([110, 100]);
   });
 
   it('is told once if it comes and goes', () => {
     const flapping = seen(well, [100, bad], [105, well], [108, bad]);
     expect(toldFrom(flapping)).toBe(110);
-    const reported = follow(markReported(flapping), well, 112, steadyMs);
+    const reported = trackObservation(markReported(flapping), well, 112, steadyMs);
     expect(toldFrom(reported)).toBe(122);
-    expect(toldFrom(follow(reported, bad, 117, steadyMs))).toBeNull();
+    expect(toldFrom(trackObservation(reported, bad, 117, steadyMs))).toBeNull();
   });
 
   it('is a new one after a calm time', () => {
@@ -57,7 +57,7 @@ describe('a change', () => {
 
 describe('something', () => {
   it('new is told, too', () => {
-    expect(toldFrom(follow(undefined, well, 50, steadyMs))).toBe(60);
+    expect(toldFrom(trackObservation(undefined, well, 50, steadyMs))).toBe(60);
   });
 
   it('that is gone is told', () => {
@@ -66,6 +66,6 @@ describe('something', () => {
 
   it('keeps its object while it looks the same', () => {
     const followed = seen(well);
-    expect(follow(followed, well, 5, steadyMs)).toBe(followed);
+    expect(trackObservation(followed, well, 5, steadyMs)).toBe(followed);
   });
 });

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import {
   describeHealthChanges,
   type HealthObservation,
-  isOfHealth,
+  isHealthChange,
   type NoticedChange,
   observeNodeHealth,
 } from '../../../source/domain/changes/looks.ts';
-import type { NodeRecord, Service } from '../../../source/domain/node.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 function lookOf(node: NodeRecord): HealthObservation {
@@ -38,7 +38,7 @@ describe('changes of health', () => {
   });
 
   it('are told apart by their causes, whatever the details say', () => {
-    const keyOf = (service: Partial<Service>) =>
+    const keyOf = (service: Partial<TalosService>) =>
       lookOf(makeNode('10.0.0.9', { services: [{ ...failed, ...service }] })).healthKey;
     const waiting = (message: string) => keyOf({ state: 'Waiting', message });
     expect(waiting('Waiting for time sync')).toBe(waiting('Waiting for network'));
@@ -59,8 +59,8 @@ describe('changes of health', () => {
       version: { talosVersion: 'v1.13.9', architecture: null, platform: null },
     });
     const { now } = change(well('a'), upgraded);
-    expect(isOfHealth(change(well('a'), upgraded))).toBe(false);
-    expect(isOfHealth({ before: null, now, since: 0 })).toBe(false);
-    expect(isOfHealth(change(well('a'), without('a')))).toBe(true);
+    expect(isHealthChange(change(well('a'), upgraded))).toBe(false);
+    expect(isHealthChange({ before: null, now, since: 0 })).toBe(false);
+    expect(isHealthChange(change(well('a'), without('a')))).toBe(true);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeContext } from '../../../source/domain/contexts/judge-context.ts';
+import { assessContext } from '../../../source/domain/contexts/judge-context.ts';
 
 const asked = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const versions = new Map(asked.map((node) => [node, 'v1.13.1']));
@@ -9,7 +9,7 @@ const without = <T>(map: ReadonlyMap<string, T>, node: string) => new Map([...ma
 
 describe('the short check of a cluster', () => {
   it('is healthy if every node responds and is ready', () => {
-    expect(judgeContext({ asked, versions, ready })).toEqual({
+    expect(assessContext({ asked, versions, ready })).toEqual({
       kind: 'checked',
       health: 'healthy',
       summary: '3 nodes ready',
@@ -18,7 +18,7 @@ describe('the short check of a cluster', () => {
   });
 
   it('is degraded, with the names, if a node is silent or not ready', () => {
-    const check = judgeContext({
+    const check = assessContext({
       asked,
       versions: without(versions, '10.0.0.3'),
       ready: new Map([
@@ -33,14 +33,14 @@ describe('the short check of a cluster', () => {
   });
 
   it('is unknown, not healthy, if readiness could not be read', () => {
-    expect(judgeContext({ asked, versions, ready: new Map() })).toMatchObject({
+    expect(assessContext({ asked, versions, ready: new Map() })).toMatchObject({
       health: 'unknown',
       summary: 'readiness unknown: 10.0.0.1, 10.0.0.2, 10.0.0.3',
     });
   });
 
   it('is unknown if nobody responded', () => {
-    expect(judgeContext({ asked, versions: new Map(), ready: new Map() })).toEqual({
+    expect(assessContext({ asked, versions: new Map(), ready: new Map() })).toEqual({
       kind: 'unknown',
       why: 'no node responded',
     });
@@ -48,7 +48,7 @@ describe('the short check of a cluster', () => {
 
   it('lists the oldest version first', () => {
     const mixed = new Map([...versions, ['10.0.0.1', 'v1.13.10'], ['10.0.0.2', 'v1.9.5']]);
-    expect(judgeContext({ asked, versions: mixed, ready })).toMatchObject({
+    expect(assessContext({ asked, versions: mixed, ready })).toMatchObject({
       versions: ['v1.9.5', 'v1.13.1', 'v1.13.10'],
     });
   });

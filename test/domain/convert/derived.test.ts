@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { derivedFrom, diffDerivedValues } from '../../../source/domain/convert/derived.ts';
+import { diffDerivedValues, extractDerivedValues } from '../../../source/domain/convert/derived.ts';
 
 const pod = (command: readonly string[], version = '1') => [
   {
@@ -13,12 +13,12 @@ const pod = (command: readonly string[], version = '1') => [
   },
 ];
 const digest = (secret: string): string => `#${secret.length}`;
-const derived = (...command: readonly string[]) => derivedFrom('staticpods', pod(command), digest);
+const derived = (...command: readonly string[]) => extractDerivedValues('staticpods', pod(command), digest);
 const place = 'static pods kube-apiserver: spec.containers[kube-apiserver].command';
 
 it('compares arguments by name, and leaves out what each boot changes', () => {
   const before = derived('--profiling=false', '--secure-port=6443');
-  const after = derivedFrom('staticpods', pod(['--secure-port=6443', '--profiling=true'], '7'), digest);
+  const after = extractDerivedValues('staticpods', pod(['--secure-port=6443', '--profiling=true'], '7'), digest);
   expect(diffDerivedValues(before, after)).toEqual([{ place: `${place} --profiling`, before: 'false', after: 'true' }]);
   expect(diffDerivedValues(before, derived('--profiling=false'))).toEqual([
     { place: `${place} --secure-port`, before: '6443', after: null },
@@ -33,7 +33,7 @@ it('knows what the new form says in another way', () => {
 
 it('compares lists whole, also of an argument that is given twice', () => {
   const servers = (...list: readonly string[]) =>
-    derivedFrom('resolverspecs.net.talos.dev', [{ id: 'resolvers', spec: { dnsServers: list } }], digest);
+    extractDerivedValues('resolverspecs.net.talos.dev', [{ id: 'resolvers', spec: { dnsServers: list } }], digest);
   expect(diffDerivedValues(servers('1.1.1.1', '9.9.9.9'), servers('9.9.9.9'))).toEqual([
     { place: 'name servers resolvers: dnsServers', before: '1.1.1.1, 9.9.9.9', after: '9.9.9.9' },
   ]);
@@ -45,7 +45,7 @@ it('compares lists whole, also of an argument that is given twice', () => {
 it('knows a route by what it is: an upgrade to Talos 1.15 gives it another id', () => {
   const to = { family: 'inet4', gateway: '10.0.0.1', outLinkName: 'eth0', table: 'main', priority: 1024 };
   const routes = (id: string, protocol = 'static') =>
-    derivedFrom(
+    extractDerivedValues(
       'routespecs.net.talos.dev',
       [
         { id: `${id}inet4/10.0.0.1//1024`, spec: { ...to, dst: '', protocol } },
@@ -61,13 +61,15 @@ it('knows a route by what it is: an upgrade to Talos 1.15 gives it another id', 
 
 it('keeps only a digest of a secret', () => {
   const parameter = { id: 'proc.sys.net.ipv4.tcp_fastopen_key', spec: { value: 'abcdef' } };
-  expect(Object.values(derivedFrom('kernelparamspecs.runtime.talos.dev', [parameter], digest))).toEqual(['hidden, #6']);
-  const found = derivedFrom('kubeletspecs', [{ id: 'kubelet', spec: { password: 'abcdef' } }], digest);
+  expect(Object.values(extractDerivedValues('kernelparamspecs.runtime.talos.dev', [parameter], digest))).toEqual([
+    'hidden, #6',
+  ]);
+  const found = extractDerivedValues('kubeletspecs', [{ id: 'kubelet', spec: { password: 'abcdef' } }], digest);
   expect(found).toEqual({ 'kubelet kubelet: password': 'hidden, #6' });
 });
 
 it('names a label once', () => {
-  const label = derivedFrom(
+  const label = extractDerivedValues(
     'nodelabelspecs.k8s.talos.dev',
     [{ id: 'gpu', spec: { key: 'gpu', value: 'i915' } }],
     () => 'digest',
@@ -75,7 +77,7 @@ it('names a label once', () => {
   expect(diffDerivedValues({}, label)).toEqual([{ place: 'labels gpu: value', before: null, after: 'i915' }]);
 });
 
-const one = (type: string, id: string, spec: unknown) => derivedFrom(type, [{ id, spec }], (secret) => secret);
+const one = (type: string, id: string, spec: unknown) => extractDerivedValues(type, [{ id, spec }], (secret) => secret);
 
 it('accepts another port for the static pods after a reboot, but no other host', () => {
   const kubelet = (staticPodURL: string) => one('kubeletspecs', 'kubelet', { config: { staticPodURL } });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
-import { converted, planLike } from '../../../source/domain/convert/result.ts';
-import { subsystems } from '../../../source/domain/convert/rules.ts';
+import { applyConversionPlan, planToMatchFolder } from '../../../source/domain/convert/result.ts';
+import { convertibleSubsystems } from '../../../source/domain/convert/rules.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 /** What becomes of the last of these files. */
@@ -10,7 +10,7 @@ function last(only: readonly string[], ...texts: readonly string[]) {
   const names = files.map(({ file }) => file);
   const machine = { name: 'ryzen', role: 'controlplane', version: 'v1.14.0', files: names } as const;
   const plan = planConversion(files, [machine], only).at(-1);
-  const documents = converted([], plan ?? { moves: [] }).map(({ value }) => value);
+  const documents = applyConversionPlan([], plan ?? { moves: [] }).map(({ value }) => value);
   return { documents, reason: plan?.stays[0]?.reason };
 }
 
@@ -49,7 +49,7 @@ describe('install', () => {
 
   it('follows a folder that was converted without the switch', () => {
     const folder = documentsOf('apiVersion: v1alpha1\nkind: UnattendedInstallConfig\n');
-    expect(planLike(folder, documents, machine)?.moves).toMatchObject([{ subsystem: 'install' }]);
+    expect(planToMatchFolder(folder, documents, machine)?.moves).toMatchObject([{ subsystem: 'install' }]);
   });
 });
 
@@ -84,7 +84,7 @@ describe('KubeClusterConfig, which crashes Talos 1.14.0 beside the old service a
   const cluster = 'cluster: {clusterName: lab, controlPlane: {endpoint: "https://10.0.0.9:6443"}}';
   const account = 'cluster: {serviceAccount: {key: "op://vault/talos/key"}}';
 
-  it.each([[['cluster']], [subsystems.map(({ name }) => name)]])('is not made while that stays', (only) => {
+  it.each([[['cluster']], [convertibleSubsystems.map(({ name }) => name)]])('is not made while that stays', (only) => {
     expect(last(only, account, cluster)).toEqual({
       documents: [],
       reason: expect.stringContaining('cluster.serviceAccount'),

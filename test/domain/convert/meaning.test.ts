@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { subsystems } from '../../../source/domain/convert/rules.ts';
+import { convertibleSubsystems } from '../../../source/domain/convert/rules.ts';
 import { conversionCases, conversionFixture, digestsOf, exampleNames } from '../../helpers/conversion-cases.ts';
 
 interface Recording {
@@ -48,6 +48,6 @@ describe('the meaning of converted settings, as Talos 1.14 reads them', () => {
   it('is recorded for every place that a rule takes', () => {
     const moved = [...cases.values()].flat().flatMap(({ plans }) => plans.flatMap(({ moves }) => moves));
     const places = new Set(moved.flatMap((move) => move.places));
-    expect(subsystems.flatMap(({ takes }) => takes).filter((place) => !places.has(place))).toEqual([]);
+    expect(convertibleSubsystems.flatMap(({ takes }) => takes).filter((place) => !places.has(place))).toEqual([]);
   });
 });

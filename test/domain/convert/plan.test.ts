@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { FolderFile } from '../../../source/domain/convert/convert-file.ts';
-import { type ConvertedMachine, planConversion } from '../../../source/domain/convert/plan.ts';
+import type { ConvertibleFile } from '../../../source/domain/convert/convert-file.ts';
+import { type MachineToConvert, planConversion } from '../../../source/domain/convert/plan.ts';
 
 /** A file with this main document, and perhaps others. */
-const file = (name: string, value: object, more: Partial<FolderFile> = {}): FolderFile => ({
+const file = (name: string, value: object, more: Partial<ConvertibleFile> = {}): ConvertibleFile => ({
   file: name,
   documents: [{ kind: 'v1alpha1', name: null, value: value as Record<string, unknown> }],
   ...more,
 });
 
-const machine = (name: string, files: readonly string[], more: Partial<ConvertedMachine> = {}): ConvertedMachine => ({
+const machine = (name: string, files: readonly string[], more: Partial<MachineToConvert> = {}): MachineToConvert => ({
   name,
   role: 'worker',
   version: 'v1.14.2',
@@ -19,8 +19,8 @@ const machine = (name: string, files: readonly string[], more: Partial<Converted
 
 /** What moves in each file, and why the rest stays. */
 const planned = (
-  files: readonly FolderFile[],
-  machines: readonly ConvertedMachine[],
+  files: readonly ConvertibleFile[],
+  machines: readonly MachineToConvert[],
   only: readonly string[] | null = null,
 ) =>
   Object.fromEntries(
@@ -132,7 +132,7 @@ describe('what moves to the new form', () => {
 });
 
 describe('what Talos adds to the old form by itself', () => {
-  const documentsOf = (files: readonly FolderFile[], machines: readonly ConvertedMachine[]) =>
+  const documentsOf = (files: readonly ConvertibleFile[], machines: readonly MachineToConvert[]) =>
     planConversion(files, machines, null).map(({ moves }) =>
       moves.flatMap((move) => move.documents.map(({ kind, name, content }) => [name ?? kind, content])),
     );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readTypedAddresses } from '../../../source/domain/deploy/addresses.ts';
+import { parseTypedAddresses } from '../../../source/domain/deploy/addresses.ts';
 
 describe('the addresses of a deployment', () => {
   it.each([
@@ -9,7 +9,7 @@ describe('the addresses of a deployment', () => {
     ['192.168.1.21-192.168.1.22', ['192.168.1.21', '192.168.1.22']],
     ['fd00::21', ['fd00::21']],
   ])('%j', (text, addresses) => {
-    expect(readTypedAddresses(text)).toEqual({ addresses });
+    expect(parseTypedAddresses(text)).toEqual({ addresses });
   });
 
   it.each([
@@ -22,6 +22,6 @@ describe('the addresses of a deployment', () => {
     ['192.168.1.21-20', 'ends before it starts'],
     ['192.168.1.1-200', 'at most 64'],
   ])('%j is refused: %s', (text, problem) => {
-    expect(readTypedAddresses(text)).toMatchObject({ problem: expect.stringContaining(problem) });
+    expect(parseTypedAddresses(text)).toMatchObject({ problem: expect.stringContaining(problem) });
   });
 });

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
+  buildDefaultChoices,
   type ClusterChoices,
-  defaultChoices,
+  type ClusterToJoin,
   describeFaultTolerance,
-  endpointUrl,
-  type JoinedCluster,
+  getChosenEndpointUrl,
   withOtherRole,
 } from '../../../source/domain/deploy/choices.ts';
-import { controlPlanePatch, machinePatch } from '../../../source/domain/deploy/patches.ts';
+import { buildControlPlanePatch, buildMachinePatch } from '../../../source/domain/deploy/patches.ts';
 import { validateDeployChoices } from '../../../source/domain/deploy/problems.ts';
-import { sharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
-import { releases } from '../../../source/domain/releases.ts';
+import { extractSharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
 import { diskOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 const machines = (count: number) =>
@@ -24,7 +24,7 @@ describe('choices', () => {
     [5, ['controlplane', 'controlplane', 'controlplane', 'worker', 'worker'], false],
   ])('for %i machines work without a change', (count, roles, schedules) => {
     const all = machines(count);
-    const choices = defaultChoices(all, releases);
+    const choices = buildDefaultChoices(all, builtInReleases);
     expect(choices.machines.map(({ role }) => role)).toEqual(roles);
     expect(choices.cluster.schedules).toBe(schedules);
     expect(validateDeployChoices(choices, all)).toEqual([]);
@@ -38,21 +38,21 @@ describe('choices', () => {
     ['cards', 'static', []],
   ] as const)('with unread %s and %s are blocked by %j', (part, network, blocked) => {
     const all = [machineOf({ unread: [{ part, problem: 'no response' }] })];
-    const choices = defaultChoices(all, releases);
+    const choices = buildDefaultChoices(all, builtInReleases);
     const chosen = { ...choices, machines: choices.machines.map((one) => ({ ...one, network })) };
     expect(validateDeployChoices(chosen, all).map(({ what }) => what)).toEqual(blocked);
   });
 
   it('take the newest patch of the image that the machines were booted from', () => {
-    const { talos, kubernetes } = defaultChoices([machineOf({ talos: 'v1.13.3' })], releases).cluster;
+    const { talos, kubernetes } = buildDefaultChoices([machineOf({ talos: 'v1.13.3' })], builtInReleases).cluster;
     expect([talos, kubernetes]).toEqual(['v1.13.14', 'v1.36.3']);
-    expect(defaultChoices([machineOf({ talos: 'v1.13.99' })], releases).cluster.talos).toBe('v1.13.99');
+    expect(buildDefaultChoices([machineOf({ talos: 'v1.13.99' })], builtInReleases).cluster.talos).toBe('v1.13.99');
   });
 
   it('never install a withdrawn release', () => {
-    const table = { ...releases, withdrawn: ['v1.13.14'] };
+    const table = { ...builtInReleases, withdrawn: ['v1.13.14'] };
     const all = [machineOf({ talos: 'v1.13.14' })];
-    const choices = defaultChoices(all, table);
+    const choices = buildDefaultChoices(all, table);
     expect(choices.cluster.talos).toBe('v1.13.13');
     const typed = { ...choices, cluster: { ...choices.cluster, talos: 'v1.13.14' } };
     expect(validateDeployChoices(typed, all, null, table)).toMatchObject([{ what: 'talos' }]);
@@ -62,7 +62,7 @@ describe('choices', () => {
     const names = ['ryzen.lan', 'talos-abc-def', null].map((hostname, index) =>
       machineOf({ hostname, address: `10.0.0.${index}` }),
     );
-    expect(defaultChoices(names, releases).machines.map(({ hostname }) => hostname)).toEqual([
+    expect(buildDefaultChoices(names, builtInReleases).machines.map(({ hostname }) => hostname)).toEqual([
       'ryzen',
       'control-2',
       'control-3',
@@ -81,15 +81,15 @@ describe('choices', () => {
       { name: 'control-1', text: 'serial: S1' },
       { name: 'ryzen', text: 'serial: S2' },
     ];
-    const running: JoinedCluster = {
+    const running: ClusterToJoin = {
       ...{ name: 'Home_Lab', endpoint: 'https://10.0.0.1:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
       ...{ kubernetes: 'v1.36.3', controlPlanes: 3, nodes: ['control-1', 'worker-1'], isInFolder: true },
     };
-    const choices = defaultChoices(all, releases, running, patches);
+    const choices = buildDefaultChoices(all, builtInReleases, running, patches);
     expect(choices.machines.map(({ hostname }) => hostname)).toEqual(['ryzen', 'worker-2', 'worker-3']);
     expect(validateDeployChoices(choices, all, running)).toEqual([]);
     const planesOf = (count: number): number =>
-      defaultChoices(all.slice(0, count), releases, { ...running, controlPlanes: 1 }).machines.filter(
+      buildDefaultChoices(all.slice(0, count), builtInReleases, { ...running, controlPlanes: 1 }).machines.filter(
         ({ role }) => role === 'controlplane',
       ).length;
     // Never two.
@@ -114,13 +114,13 @@ describe('choices', () => {
     ['a larger cluster', 'spare', 4],
   ])('the successor of a dead control plane becomes one, and shares the virtual IP: %s', (_, hostname, left) => {
     const nodes = ['ryzen', 'intel', 'worker-1', 'worker-2'];
-    const running: JoinedCluster = {
+    const running: ClusterToJoin = {
       ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
       ...{ kubernetes: 'v1.36.3', controlPlanes: left, nodes, isInFolder: true },
-      shared: { ...sharedSettings([], 'v1.13.3'), virtualAddress: '192.168.1.50' },
+      shared: { ...extractSharedSettings([], 'v1.13.3'), virtualAddress: '192.168.1.50' },
     };
     const successor = machineOf({ hostname });
-    const choices = defaultChoices([successor], releases, running);
+    const choices = buildDefaultChoices([successor], builtInReleases, running);
     expect(choices.machines).toMatchObject([{ hostname, role: 'controlplane' }]);
     expect(choices.cluster).toMatchObject({ joins: true, isVirtual: true, endpoint: '192.168.1.50' });
     expect(validateDeployChoices(choices, [successor], running)).toEqual([]);
@@ -130,12 +130,12 @@ describe('choices', () => {
   });
 
   it('a machine beside a single control plane is a worker, unless it replaces another one', () => {
-    const running: JoinedCluster = {
+    const running: ClusterToJoin = {
       ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
       ...{ kubernetes: 'v1.36.3', controlPlanes: 1, nodes: ['ryzen'], isInFolder: true },
     };
     const roles = (replacesControlPlane: boolean) =>
-      defaultChoices([machineOf({ hostname: 'spare' })], releases, {
+      buildDefaultChoices([machineOf({ hostname: 'spare' })], builtInReleases, {
         ...running,
         replacesControlPlane,
       }).machines.map(({ role }) => role);
@@ -153,14 +153,14 @@ describe('choices', () => {
     [{ kubernetes: 'v1.37.1' }, 'kubernetes'],
   ] as const)('refuse %j', (change: Partial<ClusterChoices>, what) => {
     const all = machines(3);
-    const choices = defaultChoices(all, releases);
+    const choices = buildDefaultChoices(all, builtInReleases);
     const problems = validateDeployChoices({ ...choices, cluster: { ...choices.cluster, ...change } }, all);
     expect(problems.map((problem) => problem.what)).toEqual([what]);
   });
 
   it('refuse two machines of one name, a cluster of workers, and a machine without a disk', () => {
     const all = [machineOf(), machineOf({ address: '192.168.1.102', disks: [] })];
-    const { cluster, machines: both } = defaultChoices(all, releases);
+    const { cluster, machines: both } = buildDefaultChoices(all, builtInReleases);
     const same = both.map((one) => ({ ...one, hostname: 'a', role: 'worker' as const }));
     expect(validateDeployChoices({ cluster, machines: same }, all).map(({ what }) => what)).toEqual([
       'role',
@@ -172,7 +172,7 @@ describe('choices', () => {
 
   it('refuse a machine whose Talos version is unknown, also if it joins a cluster', () => {
     const all = [machineOf({ talos: null, architecture: null })];
-    const { cluster, machines: chosen } = defaultChoices(all, releases);
+    const { cluster, machines: chosen } = buildDefaultChoices(all, builtInReleases);
     const textsOf = (joins: boolean) =>
       validateDeployChoices({ cluster: { ...cluster, joins }, machines: chosen }, all).map(({ text }) => text);
     expect([textsOf(false), textsOf(true)]).toEqual([
@@ -184,7 +184,7 @@ describe('choices', () => {
   it('refuse a machine that is in the list with two of its addresses, and a worker as endpoint', () => {
     const [first = machineOf(), second = machineOf()] = machines(2);
     const both = [first, { ...second, addresses: [...first.addresses, ...second.addresses] }];
-    const choices = defaultChoices(both, releases);
+    const choices = buildDefaultChoices(both, builtInReleases);
     expect(validateDeployChoices(choices, both).map(({ about, text }) => `${about} ${text}`)).toEqual([
       expect.stringContaining('192.168.1.101 this is the same machine as 192.168.1.102'),
     ]);
@@ -197,7 +197,7 @@ describe('choices', () => {
 
   it('give a machine of another role another number, but keep a name of its own', () => {
     const all = [machineOf(), machineOf({ address: '10.0.0.2' }), machineOf({ hostname: 'ryzen' })];
-    const choices = defaultChoices(all, releases);
+    const choices = buildDefaultChoices(all, builtInReleases);
     const [first, , named] = choices.machines;
     const patches = [{ name: 'worker-1', text: '' }];
     const changed = [first, named].map((one) => {
@@ -222,10 +222,10 @@ describe('choices', () => {
 describe('patches', () => {
   const used = machineOf({ disks: [diskOf({ volumes: [partitionOf('ext4')] })] });
   const choose = (change: Partial<ClusterChoices>) => {
-    const { cluster, machines } = defaultChoices([used], releases);
+    const { cluster, machines } = buildDefaultChoices([used], builtInReleases);
     const fixed = machines.map((one) => ({ ...one, network: 'static' as const }));
     const choices = { cluster: { ...cluster, ...change }, machines: fixed };
-    return { choices, patch: fixed.flatMap((one) => machinePatch(choices, one, used, 'factory/ID:v1')) };
+    return { choices, patch: fixed.flatMap((one) => buildMachinePatch(choices, one, used, 'factory/ID:v1')) };
   };
 
   it('name disk and image as Talos 1.13 wants it', () => {
@@ -252,8 +252,8 @@ describe('patches', () => {
       { apiVersion: 'v1alpha1', kind: 'ResolverConfig', nameservers: [{ address: '192.168.1.1' }] },
       { apiVersion: 'v1alpha1', kind: 'Layer2VIPConfig', name: '192.168.1.20', link: 'enp5s0' },
     ]);
-    expect(endpointUrl(choices)).toBe('https://192.168.1.20:6443');
-    expect(controlPlanePatch(choices)).toEqual([{ cluster: { allowSchedulingOnControlPlanes: true } }]);
+    expect(getChosenEndpointUrl(choices)).toBe('https://192.168.1.20:6443');
+    expect(buildControlPlanePatch(choices)).toEqual([{ cluster: { allowSchedulingOnControlPlanes: true } }]);
   });
 
   it.each(['v1.11', 'v1.9.5', '1.11'])('have the form of the cluster that was made with %s', (contract) => {
@@ -288,7 +288,7 @@ describe('patches', () => {
       installer: { image: 'factory/ID:v1' },
       provisioning: { diskSelector: { match: 'disk.serial == "S5GXNF0R"' }, wipe: true },
     });
-    expect(controlPlanePatch(choices)).toEqual([
+    expect(buildControlPlanePatch(choices)).toEqual([
       { apiVersion: 'v1alpha1', kind: 'KubeNodeConfig', taints: { $patch: 'delete' } },
     ]);
   });

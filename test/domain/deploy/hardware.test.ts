@@ -1,13 +1,18 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import {
-  defaultExtensions,
-  otherParts,
+  buildDesiredImage,
+  formatSchematicYaml,
+  getDefaultExtensions,
+  listOtherCustomizations,
   proposeExtensions,
-  schematicText,
-  wantedImage,
 } from '../../../source/domain/deploy/extensions.ts';
-import { dataOn, getDiskIdentifier, guessArchitecture, installDisks } from '../../../source/domain/deploy/machine.ts';
+import {
+  describeDiskContents,
+  getDiskIdentifier,
+  guessArchitecture,
+  listInstallDisks,
+} from '../../../source/domain/deploy/machine.ts';
 import { diskOf, imageOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 describe('extensions', () => {
@@ -58,7 +63,7 @@ describe('extensions', () => {
     [[], '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba'],
     [['siderolabs/amdgpu', 'siderolabs/amd-ucode'], '9c1d1b442d73f96dcd04e81463eb20000ab014062d22e1b083e1773336bc1dd5'],
   ])('%j have the ID of the Image Factory', (extensions, id) => {
-    expect(createHash('sha256').update(schematicText(extensions)).digest('hex')).toBe(id);
+    expect(createHash('sha256').update(formatSchematicYaml(extensions)).digest('hex')).toBe(id);
   });
 });
 
@@ -69,21 +74,21 @@ describe('the schematic of a machine', () => {
 
   it('keeps all but the extensions of the image that it was booted from', () => {
     const [start, end] = given.split('    bootloader');
-    const text = schematicText(['siderolabs/b', 'siderolabs/a'], given);
+    const text = formatSchematicYaml(['siderolabs/b', 'siderolabs/a'], given);
     expect(text).toBe(
       `${start}    systemExtensions:\n        officialExtensions:\n            - siderolabs/a\n            - siderolabs/b\n    bootloader${end}`,
     );
-    expect(schematicText([], text)).toBe(given);
-    expect(schematicText(['siderolabs/b', 'siderolabs/a'], text)).toBe(text);
-    expect(wantedImage(machineOf({ image }), []).text).toBe(given);
-    expect(otherParts(text)).toEqual(['overlay', 'kernel arguments', 'boot loader']);
+    expect(formatSchematicYaml([], text)).toBe(given);
+    expect(formatSchematicYaml(['siderolabs/b', 'siderolabs/a'], text)).toBe(text);
+    expect(buildDesiredImage(machineOf({ image }), []).text).toBe(given);
+    expect(listOtherCustomizations(text)).toEqual(['overlay', 'kernel arguments', 'boot loader']);
   });
 
   it('is that of its image if only its ID is known, unless the user changes the extensions', () => {
     const machine = machineOf({ image: { ...image, contents: null, extensions: ['siderolabs/a'] } });
-    expect(defaultExtensions(machine)).toEqual(['siderolabs/a']);
-    expect(wantedImage(machine, ['siderolabs/a']).text).toBeNull();
-    expect(wantedImage(machine, ['siderolabs/b']).text).toBe(schematicText(['siderolabs/b']));
+    expect(getDefaultExtensions(machine)).toEqual(['siderolabs/a']);
+    expect(buildDesiredImage(machine, ['siderolabs/a']).text).toBeNull();
+    expect(buildDesiredImage(machine, ['siderolabs/b']).text).toBe(formatSchematicYaml(['siderolabs/b']));
   });
 });
 
@@ -114,13 +119,15 @@ describe('the disk for Talos', () => {
       diskOf({ id: 'nvme1n1', volumes: [partitionOf('ntfs')] }),
       diskOf(),
     ];
-    expect(installDisks(machineOf({ disks })).map(({ id }) => id)).toEqual(['nvme0n1', 'sda', 'nvme1n1']);
+    expect(listInstallDisks(machineOf({ disks })).map(({ id }) => id)).toEqual(['nvme0n1', 'sda', 'nvme1n1']);
   });
 
   it('says what is lost on it', () => {
-    expect(dataOn(diskOf())).toBeNull();
-    expect(dataOn(diskOf({ volumes: [partitionOf('ntfs'), partitionOf(null)] }))).toBe('2 partitions: ntfs');
-    expect(dataOn(diskOf({ volumes: [partitionOf(null, 'META')] }))).toBe('Talos is installed on it');
+    expect(describeDiskContents(diskOf())).toBeNull();
+    expect(describeDiskContents(diskOf({ volumes: [partitionOf('ntfs'), partitionOf(null)] }))).toBe(
+      '2 partitions: ntfs',
+    );
+    expect(describeDiskContents(diskOf({ volumes: [partitionOf(null, 'META')] }))).toBe('Talos is installed on it');
   });
 
   it('is found by what no other disk has', () => {

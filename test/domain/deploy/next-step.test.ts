@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type DeployedMachine, type DeployHistory, nextStep } from '../../../source/domain/deploy/next-step.ts';
-import { deployPhases } from '../../../source/domain/deploy/phases.ts';
+import {
+  type DeployedMachine,
+  type DeployHistory,
+  decideNextDeployStep,
+} from '../../../source/domain/deploy/next-step.ts';
+import { listDeployPhases } from '../../../source/domain/deploy/phases.ts';
 
 const now = 1_000_000;
 const fresh: DeployHistory = { bootstrap: null, hasNewSecrets: true, isAddition: false, others: [] };
@@ -19,10 +23,10 @@ const machine = (hostname: string, change: Partial<DeployedMachine> = {}): Deplo
 describe('the next step', () => {
   it('configures one machine after the other, then has one control plane bootstrap', () => {
     const waiting = machine('b', { situation: 'waiting', etcd: null });
-    expect(nextStep([machine('a'), waiting], fresh, now)).toEqual({ kind: 'configure', address: 'b' });
+    expect(decideNextDeployStep([machine('a'), waiting], fresh, now)).toEqual({ kind: 'configure', address: 'b' });
     const installing = machine('b', { situation: 'installing', etcd: null });
-    expect(nextStep([installing], fresh, now).kind).toBe('wait');
-    expect(nextStep([machine('a'), installing], fresh, now)).toEqual({
+    expect(decideNextDeployStep([installing], fresh, now).kind).toBe('wait');
+    expect(decideNextDeployStep([machine('a'), installing], fresh, now)).toEqual({
       kind: 'bootstrap',
       address: 'a',
       ...{ silent: [], told: [] },
@@ -31,55 +35,55 @@ describe('the next step', () => {
 
   it('bootstraps a control plane that has stopped waiting, and then names those that no longer join', () => {
     const [a, b] = [machine('a', { etcd: 'timed out' }), machine('b', { etcd: 'timed out' })];
-    expect(nextStep([a, b], fresh, now)).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
+    expect(decideNextDeployStep([a, b], fresh, now)).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
     const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
-    expect(nextStep([a, b], reported, now + 1000)).toMatchObject({ kind: 'wait', isEtcdStarting: true });
+    expect(decideNextDeployStep([a, b], reported, now + 1000)).toMatchObject({ kind: 'wait', isEtcdStarting: true });
     const running = machine('a', { etcd: 'running' });
-    expect(nextStep([running, b], reported, now + 1000)).toEqual({ kind: 'stuck', address: 'b' });
-    expect(nextStep([b], { ...fresh, isAddition: true }, now)).toEqual({ kind: 'stuck', address: 'b' });
+    expect(decideNextDeployStep([running, b], reported, now + 1000)).toEqual({ kind: 'stuck', address: 'b' });
+    expect(decideNextDeployStep([b], { ...fresh, isAddition: true }, now)).toEqual({ kind: 'stuck', address: 'b' });
   });
 
   it('never orders the bootstrap of a second machine, unless the user has left out the first', () => {
     const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
     const later = now + 10 * 60_000;
     const silent = machine('a', { situation: 'late', etcd: null });
-    expect(nextStep([silent, machine('b')], reported, later)).toEqual({ kind: 'stuck', address: 'a' });
+    expect(decideNextDeployStep([silent, machine('b')], reported, later)).toEqual({ kind: 'stuck', address: 'a' });
     const starting = machine('a', { etcd: null });
-    expect(nextStep([starting, machine('b')], reported, later)).toEqual({
+    expect(decideNextDeployStep([starting, machine('b')], reported, later)).toEqual({
       kind: 'wait',
       words: 'Waiting until a can start etcd',
     });
-    expect(nextStep([machine('b'), machine('a')], reported, later)).toMatchObject({ address: 'a' });
-    expect(nextStep([{ ...silent, isLeftOut: true }, machine('b')], reported, later)).toEqual({
+    expect(decideNextDeployStep([machine('b'), machine('a')], reported, later)).toMatchObject({ address: 'a' });
+    expect(decideNextDeployStep([{ ...silent, isLeftOut: true }, machine('b')], reported, later)).toEqual({
       kind: 'bootstrap',
       address: 'b',
       ...{ silent: [], told: ['a'] },
     });
     const both = { ...fresh, bootstrap: { address: 'b', at: now, earlier: ['a'] } };
     const away = [{ ...silent, isLeftOut: true }, machine('b'), machine('c')];
-    expect(nextStep(away, both, later)).toMatchObject({ address: 'b', told: ['a'] });
-    expect(nextStep([starting, machine('b'), machine('c')], both, later).kind).toBe('wait');
+    expect(decideNextDeployStep(away, both, later)).toMatchObject({ address: 'b', told: ['a'] });
+    expect(decideNextDeployStep([starting, machine('b'), machine('c')], both, later).kind).toBe('wait');
   });
 
   it('orders the bootstrap again only if etcd has not started for two minutes', () => {
     const reported = { ...fresh, bootstrap: { address: 'a', at: now - 60_000 } };
-    expect(nextStep([machine('a')], reported, now).kind).toBe('wait');
-    expect(nextStep([machine('a')], reported, now + 60_000).kind).toBe('bootstrap');
-    expect(nextStep([machine('a', { etcd: 'running' })], reported, now + 60_000).kind).toBe('wait');
+    expect(decideNextDeployStep([machine('a')], reported, now).kind).toBe('wait');
+    expect(decideNextDeployStep([machine('a')], reported, now + 60_000).kind).toBe('bootstrap');
+    expect(decideNextDeployStep([machine('a', { etcd: 'running' })], reported, now + 60_000).kind).toBe('wait');
   });
 
   it('never has a machine bootstrap while another one runs etcd, or when it joins a cluster', () => {
     const running = machine('b', { etcd: 'running', isReady: true });
-    expect(nextStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', words: 'Waiting for a' });
-    expect(nextStep([machine('a')], { ...fresh, isAddition: true }, now).kind).toBe('wait');
+    expect(decideNextDeployStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', words: 'Waiting for a' });
+    expect(decideNextDeployStep([machine('a')], { ...fresh, isAddition: true }, now).kind).toBe('wait');
   });
 
   it('names the control planes that may have a cluster already, if the secrets are older', () => {
     const silent = machine('b', { situation: 'silent', etcd: null });
-    expect(nextStep([machine('a'), silent], fresh, now)).toMatchObject({ kind: 'bootstrap', silent: [] });
+    expect(decideNextDeployStep([machine('a'), silent], fresh, now)).toMatchObject({ kind: 'bootstrap', silent: [] });
     const installing = machine('c', { situation: 'installing', etcd: null });
     const older = { ...fresh, hasNewSecrets: false, others: ['d'] };
-    expect(nextStep([machine('a'), silent, installing], older, now)).toMatchObject({
+    expect(decideNextDeployStep([machine('a'), silent, installing], older, now)).toMatchObject({
       kind: 'bootstrap',
       silent: ['b', 'd'],
     });
@@ -88,27 +92,27 @@ describe('the next step', () => {
   it('tells which machine needs the user, and goes on without one that was left out', () => {
     const ready = machine('a', { etcd: 'running', isReady: true });
     const returned = machine('b', { situation: 'returned', etcd: null });
-    expect(nextStep([ready, returned], fresh, now)).toEqual({ kind: 'stuck', address: 'b' });
-    expect(nextStep([ready, { ...returned, isLeftOut: true }], fresh, now)).toEqual({ kind: 'finished' });
+    expect(decideNextDeployStep([ready, returned], fresh, now)).toEqual({ kind: 'stuck', address: 'b' });
+    expect(decideNextDeployStep([ready, { ...returned, isLeftOut: true }], fresh, now)).toEqual({ kind: 'finished' });
   });
 
   it('says so if no control plane is left for a new cluster, or no machine for one that runs', () => {
     const leftOut = machine('a', { isLeftOut: true });
     const worker = machine('b', { role: 'worker', situation: 'waiting' });
-    expect(nextStep([leftOut, worker], fresh, now)).toEqual({ kind: 'empty' });
+    expect(decideNextDeployStep([leftOut, worker], fresh, now)).toEqual({ kind: 'empty' });
     const addition = { ...fresh, isAddition: true };
-    expect(nextStep([leftOut], addition, now)).toEqual({ kind: 'empty' });
-    expect(nextStep([leftOut, worker], addition, now)).toEqual({ kind: 'configure', address: 'b' });
+    expect(decideNextDeployStep([leftOut], addition, now)).toEqual({ kind: 'empty' });
+    expect(decideNextDeployStep([leftOut, worker], addition, now)).toEqual({ kind: 'configure', address: 'b' });
   });
 
   it('is not finished before a new control plane votes in etcd', () => {
     const learner = machine('m1mac', { etcd: 'learner', isReady: true });
     const addition = { ...fresh, isAddition: true };
-    expect(nextStep([learner], addition, now)).toEqual({
+    expect(decideNextDeployStep([learner], addition, now)).toEqual({
       kind: 'wait',
       words: 'Waiting until m1mac can vote in etcd; this can take a few minutes',
     });
-    expect(nextStep([{ ...learner, etcd: 'running' }], addition, now)).toEqual({ kind: 'finished' });
+    expect(decideNextDeployStep([{ ...learner, etcd: 'running' }], addition, now)).toEqual({ kind: 'finished' });
   });
 });
 
@@ -123,6 +127,6 @@ it.each<[Partial<DeployedMachine>, Partial<DeployHistory>, string]>([
   [{}, { isAddition: true }, 'done running'],
 ])('the phases follow the machines: %j %j', (change, done, states) => {
   const [machines, history] = [[machine('a', change)], { ...fresh, ...done }];
-  const phases = deployPhases(machines, nextStep(machines, history, now), history.isAddition);
+  const phases = listDeployPhases(machines, decideNextDeployStep(machines, history, now), history.isAddition);
   expect(phases.map(({ state }) => state).join(' ')).toBe(states);
 });

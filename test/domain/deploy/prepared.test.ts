@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { preparedChoices } from '../../../source/domain/deploy/choices.ts';
+import { buildPreparedChoices } from '../../../source/domain/deploy/choices.ts';
 import { validateDeployChoices } from '../../../source/domain/deploy/problems.ts';
 import { machineOf } from '../../helpers/machines.ts';
 
@@ -13,7 +13,7 @@ const machines = (...addresses: readonly string[]) => addresses.map((address) =>
 
 it('gives each machine the configuration with its address, and the others what is left', () => {
   const all = machines('10.0.0.2', '10.0.0.1', '10.0.0.3');
-  const choices = preparedChoices(all, prepared, false);
+  const choices = buildPreparedChoices(all, prepared, false);
   expect(choices.machines.map(({ hostname, role }) => `${hostname} ${role}`)).toEqual([
     'a worker',
     'b controlplane',
@@ -24,7 +24,7 @@ it('gives each machine the configuration with its address, and the others what i
 
 it('refuses a machine without a configuration, and two with the same one', () => {
   const all = machines('10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4');
-  const choices = preparedChoices(all, prepared, false);
+  const choices = buildPreparedChoices(all, prepared, false);
   const [first, second, ...rest] = choices.machines;
   const twice = { ...choices, machines: [first, { ...second, hostname: 'b' }, ...rest] } as typeof choices;
   expect(validateDeployChoices(twice, all).map(({ about, text }) => `${about} ${text}`)).toEqual([

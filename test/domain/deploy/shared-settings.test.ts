@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
+import { extractSharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
 
 const main = (cluster: object, machine: object = {}) => ({
   kind: 'v1alpha1',
@@ -34,7 +34,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
       ],
     ],
   ])('is nothing if that has the defaults of Talos, in the %s form', (_, documents) => {
-    expect(sharedSettings(documents, contract)).toEqual({
+    expect(extractSharedSettings(documents, contract)).toEqual({
       ...{ all: [], controlPlanes: [], virtualAddress: null, lost: [] },
     });
   });
@@ -79,7 +79,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
         { apiVersion, kind: 'KubeFlannelCNIConfig', $patch: 'delete' },
       ],
     };
-    expect(sharedSettings(documents, contract)).toEqual({
+    expect(extractSharedSettings(documents, contract)).toEqual({
       ...(contract === 'v1.14' ? later : old),
       ...{ virtualAddress: '10.0.0.9', lost: [] },
     });
@@ -92,7 +92,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
       document('KubeFlannelCNIConfig', { backendType: 'host-gw', extraArgs: ['--iface=eth0'] }),
     ];
     const isNew = contract === 'v1.14';
-    expect(sharedSettings(old, contract).lost).toEqual(isNew ? ['cluster.proxy.extraArgs'] : []);
-    expect(sharedSettings(later, contract).lost).toEqual(isNew ? [] : ['KubeFlannelCNIConfig backendType']);
+    expect(extractSharedSettings(old, contract).lost).toEqual(isNew ? ['cluster.proxy.extraArgs'] : []);
+    expect(extractSharedSettings(later, contract).lost).toEqual(isNew ? [] : ['KubeFlannelCNIConfig backendType']);
   });
 });

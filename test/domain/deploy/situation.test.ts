@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getMachineDeployState, situationAfter } from '../../../source/domain/deploy/next-step.ts';
+import { debounceDeployState, getMachineDeployState } from '../../../source/domain/deploy/next-step.ts';
 
 it.each([
   // With the talosconfig, without credentials, how long ago it was configured.
@@ -29,7 +29,7 @@ it.each([
 });
 
 it('a machine that has installed Talos and misses a request is not installing again', () => {
-  expect(situationAfter('member', 'installing', 'silent')).toBe('member');
-  expect(situationAfter('member', 'late', 'silent')).toBe('late');
-  expect(situationAfter('waiting', 'installing', 'silent')).toBe('installing');
+  expect(debounceDeployState('member', 'installing', 'silent')).toBe('member');
+  expect(debounceDeployState('member', 'late', 'silent')).toBe('late');
+  expect(debounceDeployState('waiting', 'installing', 'silent')).toBe('installing');
 });

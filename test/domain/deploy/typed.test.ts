@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { typedHost, withLeadingV } from '../../../source/domain/deploy/addresses.ts';
+import { parseEndpointHost, withLeadingV } from '../../../source/domain/deploy/addresses.ts';
 
 it.each([
   ['192.168.1.50', '192.168.1.50'],
@@ -8,7 +8,7 @@ it.each([
   ['https://[fd00::50]:6443', 'fd00::50'],
   ['fd00::6443', 'fd00::6443'],
   ['k8s.home.lan:8443', 'k8s.home.lan:8443'],
-])('takes the host of %s', (typed, host) => expect(typedHost(typed)).toBe(host));
+])('takes the host of %s', (typed, host) => expect(parseEndpointHost(typed)).toBe(host));
 
 it('takes a version without its v', () => {
   expect(['1.13.3', 'v1.13.3', 'newest'].map(withLeadingV)).toEqual(['v1.13.3', 'v1.13.3', 'newest']);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { changesBefore } from '../../../source/domain/doctor/changes-before.ts';
+import { listChangesBeforeProblem } from '../../../source/domain/doctor/changes-before.ts';
 import type { PastChange } from '../../../source/domain/history.ts';
-import { summaryOfChange } from '../../../source/domain/run/change-summary.ts';
+import { summarizeConfigChange } from '../../../source/domain/run/change-summary.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange, succeeded } from '../../helpers/history.ts';
@@ -19,7 +19,7 @@ const step = (minutes: number, node?: string) => [
 
 function before(changes: readonly PastChange[], configurationAt: number | null = null) {
   const { cluster, own } = doctorInput({ read: { ryzen: { configurationAt } } });
-  return changesBefore({ cause: {}, addresses: [] }, changes, selectDiagnosedNodes(cluster, own), readAt);
+  return listChangesBeforeProblem({ cause: {}, addresses: [] }, changes, selectDiagnosedNodes(cluster, own), readAt);
 }
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);
@@ -47,7 +47,7 @@ it('offers a rollback after an upgrade of Talos', () => {
 
 it('summarizes a new machine config', () => {
   const task = { kind: 'apply', source: 'edit', trial: 60, kubernetes: true, overrides: [] } as const;
-  expect(summaryOfChange({ ...task, upgrade: { part: 'kube-apiserver', to: 'v1.34.5' } }, [])).toBe(summary);
-  expect(summaryOfChange(task, ['a', 'b', 'c', 'd'])).toBe('changed a, b, c and 1 more');
-  expect(summaryOfChange({ kind: 'rollback', overrides: [] }, ['a'])).toBeUndefined();
+  expect(summarizeConfigChange({ ...task, upgrade: { part: 'kube-apiserver', to: 'v1.34.5' } }, [])).toBe(summary);
+  expect(summarizeConfigChange(task, ['a', 'b', 'c', 'd'])).toBe('changed a, b, c and 1 more');
+  expect(summarizeConfigChange({ kind: 'rollback', overrides: [] }, ['a'])).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
-import type { EtcdStatus, Service } from '../../../source/domain/node.ts';
+import type { EtcdStatus, TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -53,7 +53,7 @@ function recordedLog(file: string): readonly string[] {
 }
 
 const emptyNodeFacts = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
-const etcd = (state: string, message = ''): readonly Service[] => [
+const etcd = (state: string, message = ''): readonly TalosService[] => [
   { id: 'etcd', state, health: 'Fail', message, changedAt: readAt - 3_600_000 },
 ];
 const withStatus = (name: Name, status: Partial<EtcdStatus>) =>

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { listTalosMessages } from '../../../source/domain/doctor/complaint-log.ts';
 import { checkTalosLog } from '../../../source/domain/doctor/complaints.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/patient.ts';
-import { loading } from '../../../source/domain/loaded.ts';
-import type { Service } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import type { TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -24,7 +24,7 @@ const says = (controller: string, error: string, message = 'controller failed'):
   `${message} {"component": "controller-runtime", "controller": "${controller}", "error": ${JSON.stringify(error)}}`;
 
 const withService = (id: string, state: string, message: string) =>
-  homelabNode('ryzen', { services: [{ id, state, health: '?', message, changedAt: ago(20) } as Service] });
+  homelabNode('ryzen', { services: [{ id, state, health: '?', message, changedAt: ago(20) } as TalosService] });
 
 const booting = homelabNode('ryzen', {
   machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: '2026-01-01T00:00:00Z' },
@@ -142,7 +142,7 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
     ...(selectDiagnosedNodes(cluster, own)[0] as DiagnosedNode),
     now,
     getDetail: (_, word = '') =>
-      word === '' ? loading : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },
+      word === '' ? loadingState : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },
   });
   const all = listTalosMessages(patientAt(0, () => true));
   expect(all.filter(({ level, error }) => level === 4 && error !== '').length).toBeGreaterThan(20);

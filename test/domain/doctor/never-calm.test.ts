@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { MachineStatus, NodeRecord, Service } from '../../../source/domain/node.ts';
+import type { MachineStatus, NodeRecord, TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
@@ -37,14 +37,14 @@ const status = (bootedMs: number, more: Partial<MachineStatus> = {}): MachineSta
   bootMarker: new Date(readAt - bootedMs).toISOString(),
   ...more,
 });
-const service = (id: string, state: string, agoMs: number, message = ''): Service => ({
+const service = (id: string, state: string, agoMs: number, message = ''): TalosService => ({
   id,
   state,
   health: '?',
   message,
   changedAt: readAt - agoMs,
 });
-const crashed = (id: string): Service =>
+const crashed = (id: string): TalosService =>
   service(id, 'Waiting', 2000, `Error running Containerd(${id}), going to restart forever: exit code 1`);
 
 function examine(wanted: Case, nodes: readonly string[] = []) {

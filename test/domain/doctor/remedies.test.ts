@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { reportText } from '../../../source/commands/views/run.ts';
-import { setCommandLines } from '../../../source/domain/command-line.ts';
-import { podsCheck } from '../../../source/domain/doctor/kubernetes.ts';
+import { setCommandFormatters } from '../../../source/domain/command-line.ts';
+import { checkPodStartFailures } from '../../../source/domain/doctor/kubernetes.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -11,7 +11,7 @@ const context = ' --talosconfig /home/somebody/clusters/homelab/talosconfig --co
 
 const named = (program: string) => (words: readonly string[]) => `${[program, ...words].join(' ')}${context}`;
 beforeAll(() =>
-  setCommandLines({ talosctl: named('talosctl'), talosTui: named('talos-tui'), kubectl: named('kubectl') }),
+  setCommandFormatters({ talosctl: named('talosctl'), talosTui: named('talos-tui'), kubectl: named('kubectl') }),
 );
 
 /** What `talos-tui doctor` prints, in lines. */
@@ -124,7 +124,7 @@ it('the Pod Security remedy also works if the namespace already has the label', 
     message,
     at: readAt,
   };
-  expect(podsCheck({ status: 'ok', value: [event], at: readAt }, readAt).findings).toMatchObject([
+  expect(checkPodStartFailures({ status: 'ok', value: [event], at: readAt }, readAt).findings).toMatchObject([
     {
       name: 'pod-security',
       run: `kubectl label namespace storage pod-security.kubernetes.io/enforce=privileged --overwrite${context}`,

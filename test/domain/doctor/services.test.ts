@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { examineStage } from '../../../source/domain/doctor/machine.ts';
+import { checkMachineStage } from '../../../source/domain/doctor/machine.ts';
 import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/patient.ts';
-import { historiesToRead } from '../../../source/domain/doctor/service-loop.ts';
-import { examineServices } from '../../../source/domain/doctor/services.ts';
-import { lastValue, loading } from '../../../source/domain/loaded.ts';
-import type { NodeRecord, Service } from '../../../source/domain/node.ts';
+import { listHistoriesToRead } from '../../../source/domain/doctor/service-loop.ts';
+import { checkServices } from '../../../source/domain/doctor/services.ts';
+import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
 import { doctorParts } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -14,14 +14,15 @@ const talos = (seconds: number, text: string): string =>
   `user: warning: [${new Date(ago(seconds)).toISOString()}]: [talos] ${text}`;
 
 function machine(node: NodeRecord, read: Partial<NodeDetails> = {}, now = readAt) {
-  const exam = (part: keyof NodeDetails) => (read[part] ? { status: 'ok', value: read[part], at: readAt } : loading);
+  const exam = (part: keyof NodeDetails) =>
+    read[part] ? { status: 'ok', value: read[part], at: readAt } : loadingState;
   return { node, now, getDetail: exam as DiagnosedNode['getDetail'] };
 }
 
 const id = 'ext-tailscale';
 const started = `Started task ${id} (PID 6911) for container ${id}`;
 const crashed = `Error running Containerd(${id}), going to restart forever: task "${id}" failed: exit code 1`;
-const service = (own: Partial<Service> = {}): Service => ({
+const service = (own: Partial<TalosService> = {}): TalosService => ({
   id,
   state: 'Running',
   health: '?',
@@ -33,8 +34,8 @@ const exitsAt = (...seconds: number[]): ServiceHistory => ({
   healthError: '',
   events: seconds.map((one) => ({ state: 'Waiting', message: crashed, at: ago(one) })),
 });
-const checkQuorumForNode = (one: Service, read: Partial<NodeDetails> = {}, now = readAt) =>
-  examineServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
+const checkQuorumForNode = (one: TalosService, read: Partial<NodeDetails> = {}, now = readAt) =>
+  checkServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
 
 describe('a restart loop', () => {
   it('is known from the events of a real kubelet while it runs, also in a call for several nodes', () => {
@@ -93,7 +94,7 @@ describe('a restart loop', () => {
     const old = { changedAt: ago(7200) };
     const services = [service(), service({ id: 'apid', ...old }), service({ id: 'etcd', health: 'Fail', ...old })];
     const nodes = Array.from({ length: 40 }, () => homelabNode('ryzen', { services }));
-    expect(historiesToRead(nodes, readAt).map((one) => [one.id, one.addresses.length])).toEqual([
+    expect(listHistoriesToRead(nodes, readAt).map((one) => [one.id, one.addresses.length])).toEqual([
       ['etcd', 30],
       [id, 30],
     ]);
@@ -135,11 +136,11 @@ describe('the advice for a service', () => {
 
 describe('a machine that hangs', () => {
   function hanging(stage: string, task: string, seconds: number, ...later: string[]) {
-    const status = lastValue(homelabNode('ryzen').facts.machineStatus);
+    const status = getLastValue(homelabNode('ryzen').facts.machineStatus);
     const machineStatus = status && { ...status, stage, changedAt: ago(3600) };
     const node = homelabNode('ryzen', { ...(machineStatus && { machineStatus }), services: [service()] });
     const kernelLog = ['starting', ...later].map((words) => talos(seconds, `task ${task} (1/1): ${words}`));
-    return examineStage(machine(node, { kernelLog })).findings[0];
+    return checkMachineStage(machine(node, { kernelLog })).findings[0];
   }
 
   it('names the task and its last words, and forces a reboot only as the second step', () => {

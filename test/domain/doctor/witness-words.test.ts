@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cleanLine } from '../../../source/domain/doctor/witness-line.ts';
+import { cleanLogLine } from '../../../source/domain/doctor/witness-line.ts';
 import { findKeyErrorLines } from '../../../source/domain/doctor/witness-words.ts';
 import { sanitizeMessage } from '../../../source/text/sanitize.ts';
 
@@ -21,10 +21,10 @@ describe('a quoted line', () => {
     ['time="2026-03-01T11:59:00Z" level=fatal msg="no start" error="no BPF" subsys=daemon', 'no start: no BPF'],
     ['{"level":"error","error":"no route"}', 'no route'],
     [cri('panic: bad page'), 'panic: bad page'],
-  ])('has the message and its error: %s', (line, text) => expect(cleanLine(line)).toBe(text));
+  ])('has the message and its error: %s', (line, text) => expect(cleanLogLine(line)).toBe(text));
 
   it('keeps the end of a long error', () => {
-    expect(cleanLine(`${'failed: '.repeat(500)}the cause`)).toMatch(/^failed: .{300,400}the cause$/);
+    expect(cleanLogLine(`${'failed: '.repeat(500)}the cause`)).toMatch(/^failed: .{300,400}the cause$/);
   });
 
   it.each([
@@ -41,7 +41,7 @@ describe('a quoted line', () => {
     'cannot parse -----BEGIN EC PRIVATE KEY----- hunter22',
     etcd('error', 'login failed', { token: 'hunter22' }),
     'read {"vault/token": "hunter2"}',
-  ])('has no secret: %s', (line) => expect(cleanLine(sanitizeMessage(line))).not.toContain('hunter'));
+  ])('has no secret: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).not.toContain('hunter'));
 
   it.each([
     'invalid bearer token: expired',
@@ -49,7 +49,7 @@ describe('a quoted line', () => {
     'Post "https://10.96.0.1/api/v1/serviceaccounts/calico/token": dial tcp: i/o timeout',
     'open /system/secrets/kubernetes/kube-apiserver/encryptionconfig.yaml: permission denied',
     `pull registry.k8s.io/pause@sha256:${'0a'.repeat(32)}`,
-  ])('keeps what is no secret: %s', (line) => expect(cleanLine(sanitizeMessage(line))).toBe(line));
+  ])('keeps what is no secret: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).toBe(line));
 });
 
 describe('the last words of a program that has exited', () => {

@@ -2,13 +2,13 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as YAML from 'yaml';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { documentsOf, nodeConfigurations, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-const compare = (folder: string, node: string): readonly Difference[] =>
+const compare = (folder: string, node: string): readonly ConfigDifference[] =>
   compareConfigurations(documentsOf(folder), documentsOf(node), publicKeyOf);
 const reported = (folder: string, node: string) =>
-  compare(folder, node).map((one) => [placeText(one), one.folder, one.node]);
+  compare(folder, node).map((one) => [formatConfigLocation(one), one.folder, one.node]);
 
 const versions = ['v1.13.3', 'v1.14.0-rc.1'];
 
@@ -20,7 +20,7 @@ describe.each(versions)('a node deployed with talosctl %s', (version) => {
       persistent?.documents ?? [],
       publicKeyOf,
     );
-    expect(found.map((one) => [placeText(one), one.folder, one.node])).toEqual([
+    expect(found.map((one) => [formatConfigLocation(one), one.folder, one.node])).toEqual([
       ['HostnameConfig: auto', 'stable', 'off'],
       ['HostnameConfig: hostname', undefined, 'ryzen'],
     ]);
@@ -109,7 +109,7 @@ describe.each(versions)('a configuration of %s', (version) => {
       const before = changed[at]?.getIn(path);
       changed[at]?.setIn(path, typeof before === 'boolean' ? !before : 'changed');
       const found = compareConfigurations(whole, documentsOf(changed.join('---\n')), publicKeyOf);
-      expect(found.map(placeText), `${at} ${path.join('.')}`).toHaveLength(1);
+      expect(found.map(formatConfigLocation), `${at} ${path.join('.')}`).toHaveLength(1);
     }
   });
 });
@@ -240,7 +240,7 @@ describe('a difference', () => {
       'machine: {token: aaaa-canary, env: {PASSWORD: one-canary}}\ncluster: {inlineManifests: [{name: a, contents: "canary"}]}',
       'machine: {token: bbbb-canary, env: {PASSWORD: two-canary}}\ncluster: {inlineManifests: [{name: a, contents: "other canary"}]}',
     );
-    expect(found.map(placeText)).toEqual([
+    expect(found.map(formatConfigLocation)).toEqual([
       'machine.token',
       'machine.env.PASSWORD',
       'cluster.inlineManifests[a].contents',

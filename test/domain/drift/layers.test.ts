@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { placeText } from '../../../source/domain/drift/difference.ts';
-import { deletionsIn, withLayers, withOpenFields } from '../../../source/domain/drift/layers.ts';
+import { formatConfigLocation } from '../../../source/domain/drift/difference.ts';
+import { listDeletions, withPatchLayers, withPlaceholderFields } from '../../../source/domain/drift/layers.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const onNode = documentsOf(`machine:
@@ -22,8 +22,9 @@ ingress: [{subnet: 10.0.0.0/8}, {subnet: 192.168.0.0/16}]
 /** Where the patches, in this order, say something else than the node has: "place: folder / node". */
 const differences = (...patches: (string | typeof onNode)[]): readonly string[] => {
   const layers = patches.map((one) => (typeof one === 'string' ? documentsOf(one) : one));
-  return compareConfigurations(withLayers(onNode, layers), onNode, () => null).map(
-    (one) => `${placeText(one)}: ${[one.folder, one.node].map((value) => JSON.stringify(value) ?? '–').join(' / ')}`,
+  return compareConfigurations(withPatchLayers(onNode, layers), onNode, () => null).map(
+    (one) =>
+      `${formatConfigLocation(one)}: ${[one.folder, one.node].map((value) => JSON.stringify(value) ?? '–').join(' / ')}`,
   );
 };
 
@@ -53,7 +54,9 @@ it('the last patch wins, interfaces are merged by their name, and entries of oth
 it('a list that only patches fill has no other entries, unless something unread may add to it', () => {
   const patch = 'machine: {certSANs: [two], time: {servers: [10.90.0.28]}}';
   const found = (text: string, ...others: readonly string[]) =>
-    compareConfigurations(withLayers(onNode, [documentsOf(text)], new Set(others)), onNode, () => null).map(placeText);
+    compareConfigurations(withPatchLayers(onNode, [documentsOf(text)], new Set(others)), onNode, () => null).map(
+      formatConfigLocation,
+    );
   expect(found(patch)).toEqual(['machine.time.servers[1]']);
   expect(found(patch, 'servers')).toEqual([]);
   expect(found('machine: {time: {servers: ["ENC[AES256_GCM,data:a]"]}}')).toEqual([]);
@@ -70,7 +73,7 @@ it('a list that only patches fill has an entry twice that two patches add, as on
       `machine: {time: {servers: [pool.ntp.org]}, network: {extraHostEntries: [{ip: 10.0.0.1, aliases: [${name}]}]}}`,
     ),
   );
-  expect(compareConfigurations(withLayers(node, layers, new Set()), node, () => null)).toEqual([]);
+  expect(compareConfigurations(withPatchLayers(node, layers, new Set()), node, () => null)).toEqual([]);
 });
 
 it('subnets, firewall rules and arguments are replaced, not added', () => {
@@ -94,7 +97,7 @@ it('an entry of a list is deleted by its first field', () => {
 
 it('what only a program can tell is no difference, also where an earlier patch says something', () => {
   expect(differences('machine: {sysctls: {a: "5"}}', 'machine: {sysctls: {a: "ENC[AES256_GCM,data:x]"}}')).toEqual([]);
-  const opened = withOpenFields(documentsOf('machine: {sysctls: {a: "5", b: "2"}}'), new Set(['a']));
+  const opened = withPlaceholderFields(documentsOf('machine: {sysctls: {a: "5", b: "2"}}'), new Set(['a']));
   expect(differences(opened)).toEqual([]);
   expect(differences('cluster: {network: {podSubnets: ["{{ .Data.cidr }}"]}}')).toEqual([]);
 });
@@ -104,7 +107,7 @@ it('what patches delete is listed with its place', () => {
 ---
 {apiVersion: v1alpha1, kind: LinkConfig, name: eth1, $patch: delete}
 `;
-  expect(deletionsIn(documentsOf(patch))).toEqual([
+  expect(listDeletions(documentsOf(patch))).toEqual([
     { kind: 'v1alpha1', name: null, path: ['machine', 'sysctls', 'b'] },
     { kind: 'v1alpha1', name: null, path: ['machine', 'network', 'interfaces', 'eth0'] },
     { kind: 'LinkConfig', name: 'eth1', path: [] },

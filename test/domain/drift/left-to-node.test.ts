@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { pathText } from '../../../source/domain/drift/difference.ts';
-import { filledIn, type LeftToNode } from '../../../source/domain/drift/left-to-node.ts';
-import { closeValues } from '../../../source/domain/drift/open-values.ts';
+import { formatKeyPath } from '../../../source/domain/drift/difference.ts';
+import { fillFromNode, type ValuesLeftToNode } from '../../../source/domain/drift/left-to-node.ts';
+import { resolvePlaceholders } from '../../../source/domain/drift/open-values.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-const nothing: LeftToNode = { installer: false, disk: false };
+const nothing: ValuesLeftToNode = { installer: false, disk: false };
 
 /** Where a folder differs from the node that runs the recorded configuration. */
-function differences(version: string, left: Partial<LeftToNode>, change: (text: string) => string) {
+function differences(version: string, left: Partial<ValuesLeftToNode>, change: (text: string) => string) {
   const text = recorded(version, 'controlplane.yaml');
   const node = documentsOf(text);
-  const folder = filledIn(documentsOf(change(text)), node, { ...nothing, ...left });
-  return compareConfigurations(closeValues(folder, node).documents, node, publicKeyOf).map(({ path }) =>
-    pathText(path),
+  const folder = fillFromNode(documentsOf(change(text)), node, { ...nothing, ...left });
+  return compareConfigurations(resolvePlaceholders(folder, node).documents, node, publicKeyOf).map(({ path }) =>
+    formatKeyPath(path),
   );
 }
 

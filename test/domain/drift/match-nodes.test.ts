@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type FolderEntry, type MatchedNode, matchNodes } from '../../../source/domain/drift/match-nodes.ts';
+import {
+  type FolderConfigEntry,
+  matchConfigsToNodes,
+  type NodeToMatch,
+} from '../../../source/domain/drift/match-nodes.ts';
 
-const entry = (file: string, rest: Partial<FolderEntry> = {}): FolderEntry => ({
+const entry = (file: string, rest: Partial<FolderConfigEntry> = {}): FolderConfigEntry => ({
   file,
   role: 'controlplane',
   hostname: null,
@@ -10,7 +14,7 @@ const entry = (file: string, rest: Partial<FolderEntry> = {}): FolderEntry => ({
   kubeletImage: null,
   ...rest,
 });
-const node = (hostname: string, address: string, role: MatchedNode['role'] = 'controlplane'): MatchedNode => ({
+const node = (hostname: string, address: string, role: NodeToMatch['role'] = 'controlplane'): NodeToMatch => ({
   hostname,
   address,
   role,
@@ -18,8 +22,8 @@ const node = (hostname: string, address: string, role: MatchedNode['role'] = 'co
 });
 const nodes = [node('ryzen', '10.0.0.1'), node('intel.home', '10.0.0.2'), node('pi', '10.0.0.3', 'worker')];
 
-const filesOf = (entries: readonly FolderEntry[]): Record<string, string> =>
-  Object.fromEntries(Object.entries(matchNodes(entries, nodes).entries).map(([at, { file }]) => [at, file]));
+const filesOf = (entries: readonly FolderConfigEntry[]): Record<string, string> =>
+  Object.fromEntries(Object.entries(matchConfigsToNodes(entries, nodes).entries).map(([at, { file }]) => [at, file]));
 
 describe('a configuration is for', () => {
   it.each([
@@ -52,7 +56,7 @@ describe('a configuration is for', () => {
 
   it('nobody if its machine is gone, or if another is for the same node', () => {
     const twice = [entry('a.yaml', { hostname: 'ryzen' }), entry('b.yaml', { hostname: 'ryzen' })];
-    expect(matchNodes([...twice, entry('old.yaml', { hostname: 'raspi' })], nodes)).toEqual({
+    expect(matchConfigsToNodes([...twice, entry('old.yaml', { hostname: 'raspi' })], nodes)).toEqual({
       entries: {},
       ambiguous: { '10.0.0.1': ['a.yaml', 'b.yaml'] },
       unmatched: ['old.yaml'],

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { chooseApplyMethod } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import type { Difference } from '../../../source/domain/drift/difference.ts';
-import { getEffectTiming, leftBehind } from '../../../source/domain/drift/meaning.ts';
+import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
+import { getEffectTiming, getFolderVersionUpdate } from '../../../source/domain/drift/meaning.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
-const compared = (folder: string, node: string): readonly Difference[] =>
+const compared = (folder: string, node: string): readonly ConfigDifference[] =>
   compareConfigurations(documentsOf(folder), documentsOf(node), publicKeyOf);
 
 describe('a change of the main document takes effect', () => {
@@ -80,7 +80,7 @@ describe('a new configuration', () => {
 });
 
 const behind = (folder: string, node: string) =>
-  compareConfigurations(documentsOf(folder), documentsOf(node), () => null).map(leftBehind);
+  compareConfigurations(documentsOf(folder), documentsOf(node), () => null).map(getFolderVersionUpdate);
 
 it.each([
   ['machine: {kubelet: {image: "ghcr.io/siderolabs/kubelet:v1.36.1"}}', 'machine'],

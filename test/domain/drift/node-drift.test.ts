@@ -1,23 +1,28 @@
 import { describe, expect, it } from 'vitest';
-import { buildFixPatch, type Difference, placeText } from '../../../source/domain/drift/difference.ts';
+import { buildFixPatch, type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { explainDifference } from '../../../source/domain/drift/meaning.ts';
-import { nodeDrift } from '../../../source/domain/drift/node-drift.ts';
+import { computeNodeDrift } from '../../../source/domain/drift/node-drift.ts';
 import { documentsOf, nodeConfigurations, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 const running = { talos: 'v1.13.3', kubernetes: 'v1.36.1', schematic: null };
 const configuration = (text: string, updatedAt = 0) => ({ documents: documentsOf(text), updatedAt });
 const drift = (folder: string, node: string, runs = running) =>
-  nodeDrift(documentsOf(folder), { active: configuration(node), disk: null }, runs, publicKeyOf);
+  computeNodeDrift(documentsOf(folder), { active: configuration(node), disk: null }, runs, publicKeyOf);
 
 describe('a node', () => {
   it('with another configuration in use than on its disk is on trial, as recorded', () => {
     const { persistent = null, v1alpha1 = null } = nodeConfigurations('v1.13.3', 'configuration');
-    const found = nodeDrift(persistent?.documents ?? [], { active: v1alpha1, disk: persistent }, running, publicKeyOf);
+    const found = computeNodeDrift(
+      persistent?.documents ?? [],
+      { active: v1alpha1, disk: persistent },
+      running,
+      publicKeyOf,
+    );
     expect(found).toMatchObject({ pending: 'trial', differences: [], isThisCluster: true });
   });
 
   it('with a newer configuration on its disk has it staged for the next boot', () => {
-    const found = nodeDrift(
+    const found = computeNodeDrift(
       documentsOf('machine: {type: worker}'),
       {
         active: configuration('machine: {type: worker, sysctls: {a: 1}}', 1),
@@ -40,11 +45,11 @@ describe('a node', () => {
   it('that was upgraded runs more than the folder says', () => {
     const text = 'machine: {install: {image: "ghcr.io/siderolabs/installer:v1.13.1"}, kubelet: {image: "k:v1.36.0"}}';
     const found = drift(text, text)?.differences ?? [];
-    expect(found.map((one) => [placeText(one), one.folder, one.node])).toEqual([
+    expect(found.map((one) => [formatConfigLocation(one), one.folder, one.node])).toEqual([
       ['running: Talos', 'v1.13.1', 'v1.13.3'],
       ['running: Kubernetes', 'v1.36.0', 'v1.36.1'],
     ]);
-    expect(explainDifference(found[0] as Difference, 'v1.13.3')).toEqual([
+    expect(explainDifference(found[0] as ConfigDifference, 'v1.13.3')).toEqual([
       'the folder still has the version from before the upgrade',
       'takes effect with the next upgrade',
     ]);

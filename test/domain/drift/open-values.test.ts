@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { placeText } from '../../../source/domain/drift/difference.ts';
-import { closeValues, isOpenValue } from '../../../source/domain/drift/open-values.ts';
+import { formatConfigLocation } from '../../../source/domain/drift/difference.ts';
+import { isValuePlaceholder, resolvePlaceholders } from '../../../source/domain/drift/open-values.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 it.each([
@@ -29,7 +29,7 @@ it.each([
   'registry-<no value>',
   '%!s(<nil>)',
 ])('%s stands for a value', (text) => {
-  expect(isOpenValue(text)).toBe(true);
+  expect(isValuePlaceholder(text)).toBe(true);
 });
 
 it.each([
@@ -46,7 +46,7 @@ it.each([
   'desktop://attic',
   '',
 ])('%s is a value', (text) => {
-  expect(isOpenValue(text)).toBe(false);
+  expect(isValuePlaceholder(text)).toBe(false);
 });
 
 describe('a folder with such values', () => {
@@ -56,9 +56,9 @@ describe('a folder with such values', () => {
 `);
   const compare = (text: string) => {
     const folder = documentsOf(text);
-    const { documents, open } = closeValues(folder, node);
-    const differences = compareConfigurations(documents, node, () => null).map(placeText);
-    return { value: documents[0]?.value, differences, open: open && placeText(open) };
+    const { documents, open } = resolvePlaceholders(folder, node);
+    const differences = compareConfigurations(documents, node, () => null).map(formatConfigLocation);
+    return { value: documents[0]?.value, differences, open: open && formatConfigLocation(open) };
   };
 
   it('has those of the node instead, and no difference there', () => {

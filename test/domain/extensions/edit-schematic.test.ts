@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import {
-  argumentsIn,
   editSchematic,
-  isPlainArgument,
-  shownSchematic,
+  isUnquotedKernelArg,
+  listKernelArgs,
+  redactedSchematicLines,
 } from '../../../source/domain/extensions/edit-schematic.ts';
 import { addArgument, addExtension, removed } from '../../helpers/extensions.ts';
 
@@ -66,16 +66,16 @@ it('leaves out edits that change nothing, also under an older name', () => {
 });
 
 it('shows and reports no secret, and still removes an argument that has one', () => {
-  const [, hidden = ''] = argumentsIn(board);
+  const [, hidden = ''] = listKernelArgs(board);
   const { edits } = editSchematic(empty, [
     addArgument('siderolink.api=https://omni.example?jointoken=abcdefgh12345678'),
   ]);
-  expect(JSON.stringify([hidden, edits, shownSchematic(board)])).not.toMatch(/abcdefgh|very private/);
-  expect(shownSchematic(board)).toContain('        - net.ifnames=0');
-  expect(argumentsIn(editSchematic(board, [removed(addArgument(hidden))]).text)).toEqual(['net.ifnames=0']);
+  expect(JSON.stringify([hidden, edits, redactedSchematicLines(board)])).not.toMatch(/abcdefgh|very private/);
+  expect(redactedSchematicLines(board)).toContain('        - net.ifnames=0');
+  expect(listKernelArgs(editSchematic(board, [removed(addArgument(hidden))]).text)).toEqual(['net.ifnames=0']);
 });
 
 it('takes only kernel arguments that need no quotes', () => {
-  expect(['console=ttyS0,115200', '-console', 'pci=1:2'].filter(isPlainArgument)).toHaveLength(3);
-  expect(['', 'a b', 'a\n    meta:', 'off', '1', 'a:', 'a="b"'].filter(isPlainArgument)).toEqual([]);
+  expect(['console=ttyS0,115200', '-console', 'pci=1:2'].filter(isUnquotedKernelArg)).toHaveLength(3);
+  expect(['', 'a b', 'a\n    meta:', 'off', '1', 'a:', 'a="b"'].filter(isUnquotedKernelArg)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { talosChecks } from '../../../source/domain/health/talos-checks.ts';
+import { talosHealthChecks } from '../../../source/domain/health/talos-checks.ts';
 import type { HealthCheck } from '../../../source/domain/health/types.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -11,7 +11,7 @@ import { states } from '../../helpers/states.ts';
 const day = 86_400_000;
 
 function buildPowerChecks(state: ClusterState): readonly HealthCheck[] {
-  return talosChecks({
+  return talosHealthChecks({
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
@@ -108,7 +108,7 @@ describe('the checks of Talos alone', () => {
   it('fail where the quorum is lost', () => {
     const dead = { contact: failingContact(2) };
     const others = [homelabNode('intel', {}, dead), homelabNode('m1mac', {}, dead)];
-    const unheard = others.map((node) => ({ ...node, facts: { ...node.facts, machineStatus: loading } }));
+    const unheard = others.map((node) => ({ ...node, facts: { ...node.facts, machineStatus: loadingState } }));
     expect(checkOf(clusterOf([homelabNode('ryzen'), ...unheard]), 'etcd-quorum')).toMatchObject({
       state: 'warning',
       summary: 'only 1 of 3 etcd members could be read',
@@ -159,7 +159,7 @@ describe('the checks of Talos alone', () => {
       'reading: etcd alarms: reading etcd',
       'reading: Talos version: reading versions',
     ]);
-    const services = clusterOf([homelabNode('ryzen', { services: loading }), ...homelabNodes.slice(1)]);
+    const services = clusterOf([homelabNode('ryzen', { services: loadingState }), ...homelabNodes.slice(1)]);
     expect(checkOf(services, 'services')).toMatchObject({ state: 'reading', summary: 'reading ryzen' });
   });
 

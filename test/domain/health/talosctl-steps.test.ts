@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findInspectTarget } from '../../../source/domain/health/look-at.ts';
-import { talosctlSteps } from '../../../source/domain/health/talosctl-steps.ts';
+import { evaluateHealthSteps } from '../../../source/domain/health/talosctl-steps.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { recordedReport } from '../../helpers/health.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
@@ -45,7 +45,7 @@ describe('talosctl health', () => {
   });
 
   it.each(recorded)('of %s, %s, names what failed and what to look at', (version, scenario) => {
-    const checks = talosctlSteps(recordedReport(version, scenario), homelabNodes);
+    const checks = evaluateHealthSteps(recordedReport(version, scenario), homelabNodes);
     const failed = checks.filter(({ state }) => state !== 'passed');
     // A cluster that was deployed just now is as healthy.
     if (scenario === 'healthy' || scenario === 'deploy') {
@@ -55,7 +55,7 @@ describe('talosctl health', () => {
   });
 
   it.each(recorded)('of %s, %s, has failed nowhere while it runs', (version, scenario) => {
-    const checks = talosctlSteps(recordedReport(version, scenario, false), homelabNodes);
+    const checks = evaluateHealthSteps(recordedReport(version, scenario, false), homelabNodes);
     expect(checks.filter(({ state }) => state === 'failed')).toEqual([]);
   });
 
@@ -71,7 +71,7 @@ describe('talosctl health', () => {
 
   it('does not fail for a cordon, which is told', () => {
     const report = { steps: [schedulable], isOver: true, problem: 'it waited in vain' };
-    expect(talosctlSteps(report, cordoned)).toMatchObject([
+    expect(evaluateHealthSteps(report, cordoned)).toMatchObject([
       {
         state: 'warning',
         summary: 'cordoned: intel; skipped, because this talosctl step never passes with a cordon',
@@ -81,7 +81,7 @@ describe('talosctl health', () => {
   });
 
   it('fails at that step where no cordon is known', () => {
-    expect(talosctlSteps({ steps: [schedulable], isOver: true, problem: null }, homelabNodes)).toMatchObject([
+    expect(evaluateHealthSteps({ steps: [schedulable], isOver: true, problem: null }, homelabNodes)).toMatchObject([
       { state: 'failed', summary: schedulable.message },
     ]);
   });
@@ -89,7 +89,7 @@ describe('talosctl health', () => {
   it('tells why it ended, where no step did; and that it told nothing', () => {
     const passed = { name: 'apid to be ready', state: 'passed', message: null } as const;
     const titles = (steps: readonly (typeof passed)[], problem: string | null) =>
-      talosctlSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [state, summary]);
+      evaluateHealthSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [state, summary]);
     expect(titles([passed], 'killed')).toEqual([
       ['passed', ''],
       ['failed', 'killed'],
@@ -159,7 +159,7 @@ describe('what to look at', () => {
 
   it('tells how to look at pods, which Talos does not know', () => {
     const steps = [{ name: 'coredns to report ready', state: 'failed', message: null }] as const;
-    expect(talosctlSteps({ steps, isOver: true, problem: null }, homelabNodes)[0]?.findings).toMatchObject([
+    expect(evaluateHealthSteps({ steps, isOver: true, problem: null }, homelabNodes)[0]?.findings).toMatchObject([
       {
         reason: 'timed out',
         remedy: 'check its pods: kubectl -n kube-system get pods -o wide -l k8s-app=kube-dns',

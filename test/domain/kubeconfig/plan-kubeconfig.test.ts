@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { nameProblem, planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
-import type { FileSummary, Offered, Wishes } from '../../../source/domain/kubeconfig/types.ts';
+import { planKubeconfig, validateContextName } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
+import type {
+  AdminKubeconfigInfo,
+  KubeconfigSummary,
+  KubeconfigWriteOptions,
+} from '../../../source/domain/kubeconfig/types.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
-  serverWarning,
-  sideEffects,
+  getServerWarning,
+  listSideEffects,
 } from '../../../source/domain/kubeconfig/words.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
-const offered: Offered = {
+const offered: AdminKubeconfigInfo = {
   cluster: 'homelab',
   user: 'admin@homelab',
   context: 'admin@homelab',
@@ -17,9 +21,9 @@ const offered: Offered = {
   certificateNotAfter: null,
 };
 
-const wishes: Wishes = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
+const wishes: KubeconfigWriteOptions = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
 
-function file(changes: Partial<FileSummary> & { readonly server?: string } = {}): FileSummary {
+function file(changes: Partial<KubeconfigSummary> & { readonly server?: string } = {}): KubeconfigSummary {
   const { server = offered.server, ...rest } = changes;
   return {
     clusters: [{ name: 'homelab', server, isSame: false }],
@@ -33,7 +37,7 @@ function file(changes: Partial<FileSummary> & { readonly server?: string } = {})
   };
 }
 
-const plan = (there: FileSummary | null, wanted: Partial<Wishes> = {}) =>
+const plan = (there: KubeconfigSummary | null, wanted: Partial<KubeconfigWriteOptions> = {}) =>
   planKubeconfig(offered, there, { ...wishes, ...wanted });
 
 const changes = ({ entries }: ReturnType<typeof plan>) =>
@@ -68,7 +72,7 @@ describe('a file with the same cluster', () => {
       affected: ['mine'],
       currentAfter: 'mine',
     });
-    expect(sideEffects(planned)).toContainEqual({
+    expect(listSideEffects(planned)).toContainEqual({
       text: 'this also changes mine, which use the replaced entries',
       isRisky: true,
     });
@@ -106,7 +110,7 @@ describe('other files of KUBECONFIG', () => {
   const listed = (isEarlier: boolean, current: string | null) => [
     { clusters: [], users: [], contexts: [], current, path: '/work.yaml', isEarlier },
   ];
-  const beside = (wanted: Partial<Wishes>, isEarlier: boolean, current: string | null) =>
+  const beside = (wanted: Partial<KubeconfigWriteOptions>, isEarlier: boolean, current: string | null) =>
     planKubeconfig(offered, null, { ...wishes, ...wanted }, listed(isEarlier, current));
 
   it('say which context is the current one; it changes only on request', () => {
@@ -149,7 +153,7 @@ it('keeps every entry of the file that may not be replaced, whatever is wished',
   const names = ['homelab', 'homelab-1', 'admin@homelab', 'admin@homelab-1', 'x'];
   const some = (): readonly string[] => names.filter(() => random(2) === 0);
   for (let round = 0; round < 500; round += 1) {
-    const there: FileSummary = {
+    const there: KubeconfigSummary = {
       clusters: some().map((name) => ({
         name,
         server: random(2) === 0 ? offered.server : 's',
@@ -176,11 +180,11 @@ it('keeps every entry of the file that may not be replaced, whatever is wished',
 });
 
 it.each(['', 'a b', 'a\n', '\u202e', 'x'.repeat(300), '\u001b[31m'])('%j is no name of a context', (name) => {
-  expect(nameProblem(name)).not.toBeNull();
+  expect(validateContextName(name)).not.toBeNull();
 });
 
 it('takes names of any writing', () => {
-  expect(nameProblem('本番@クラスター')).toBeNull();
+  expect(validateContextName('本番@クラスター')).toBeNull();
 });
 
 describe('the server', () => {
@@ -192,10 +196,10 @@ describe('the server', () => {
     ['https://api.example:6443', /is a host name/],
     ['nonsense', /is invalid/],
   ])('%s', (server, words) => {
-    expect(serverWarning(server, nodes)).toMatch(words);
+    expect(getServerWarning(server, nodes)).toMatch(words);
   });
   it('that is no node is well', () => {
-    expect(serverWarning('https://192.168.1.200:6443', nodes)).toBeNull();
+    expect(getServerWarning('https://192.168.1.200:6443', nodes)).toBeNull();
   });
 });
 

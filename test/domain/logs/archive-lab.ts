@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import type { Level } from '../../../source/domain/logs/level.ts';
-import type { LinePlace } from '../../../source/domain/logs/order.ts';
+import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
+import type { LogLevel } from '../../../source/domain/logs/level.ts';
+import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../../source/domain/logs/ring.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 
 /** When the lines of these tests arrive, ms since the epoch. */
 export const arrivedAt = Date.UTC(2026, 10, 23, 12);
@@ -11,7 +11,7 @@ export const arrivedAt = Date.UTC(2026, 10, 23, 12);
 /** What a ring was given, each line as it must read. */
 export interface ModelLine {
   readonly text: string;
-  readonly level: Level;
+  readonly level: LogLevel;
   readonly mark: LogMark | null;
   time: number;
 }
@@ -23,7 +23,7 @@ export type Step =
       readonly source: number;
       readonly text: string;
       readonly at: number | null;
-      readonly level: Level;
+      readonly level: LogLevel;
     }
   | { readonly act: 'flood'; readonly source: number; readonly lines: number }
   | { readonly act: 'mark' | 'close'; readonly source: number };
@@ -34,7 +34,7 @@ const words = ['error', 'Error', 'etcd', 'ab', 'a', 'b', 'xx', ' ', '  ', '', 'n
 export const lineText = fc.array(fc.constantFrom(...words), { maxLength: 5 }).map((parts) => parts.join(' '));
 
 const source = fc.nat({ max: 3 });
-const level = fc.integer({ min: 0, max: 5 }).map((value) => value as Level);
+const level = fc.integer({ min: 0, max: 5 }).map((value) => value as LogLevel);
 const at: fc.Arbitrary<number | null> = fc.option(fc.integer({ min: arrivedAt - 50, max: arrivedAt + 50 }));
 const append: fc.Arbitrary<Step> = fc.record({
   act: fc.constant('append' as const),
@@ -68,7 +68,7 @@ export function appendText(
   ring: LogRing,
   text: string,
   at: number | null,
-  level: Level = 0,
+  level: LogLevel = 0,
 ): void {
   const bytes = encoder.encode(`>${text}<`);
   archive.append(ring, bytes, 1, bytes.length - 1, at, level, arrivedAt);
@@ -80,21 +80,21 @@ export interface Lab {
   readonly given: Map<LogRing, ModelLine[]>;
   apply(step: Step): void;
   /** What is kept, in the order it must have. */
-  kept(): readonly (LinePlace & ModelLine)[];
+  kept(): readonly (LogLinePosition & ModelLine)[];
 }
 
 export function createLab(limit: number): Lab {
-  const archive = createArchive(limit);
+  const archive = createLogArchive(limit);
   const given = new Map<LogRing, ModelLine[]>();
 
   function linesOf(number: number): readonly [LogRing, ModelLine[]] {
-    const ring = archive.open(serviceLog(`10.0.0.${number}`, 'etcd'));
+    const ring = archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd'));
     const lines = given.get(ring) ?? [];
     given.set(ring, lines);
     return [ring, lines];
   }
 
-  function append(number: number, text: string, at: number | null, level: Level): void {
+  function append(number: number, text: string, at: number | null, level: LogLevel): void {
     const [ring, lines] = linesOf(number);
     const reported = lines.filter(({ mark }) => mark === null).at(-1)?.level ?? 0;
     lines.push({

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, arrivedAt, createLab, memoryBytes, someMark, steps } from './archive-lab.ts';
 
-const etcd = serviceLog('10.0.0.1', 'etcd');
+const etcd = serviceLogSource('10.0.0.1', 'etcd');
 const hourMs = 3_600_000;
 
 describe('archive', () => {
@@ -35,7 +35,7 @@ describe('archive', () => {
   });
 
   it('counts all its arrays as memory', () => {
-    const archive = createArchive(1e9);
+    const archive = createLogArchive(1e9);
     const ring = archive.open(etcd);
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, `line ${line}`, null);
     const arrays = ring.chunks.flatMap((chunk) => [chunk.bytes, chunk.starts, chunk.times, chunk.levels]);
@@ -47,10 +47,10 @@ describe('archive', () => {
   });
 
   it('lets a flood take no line of a quiet log', () => {
-    const archive = createArchive(1_000_000);
+    const archive = createLogArchive(1_000_000);
     const quiet = archive.open(etcd);
     appendText(archive, quiet, 'all is well', null);
-    const loud = archive.open(kernelLog('10.0.0.1'));
+    const loud = archive.open(kernelLogSource('10.0.0.1'));
     for (let line = 0; line < 50_000; line++) appendText(archive, loud, `noise ${'x'.repeat(100)}`, null);
     expect(quiet.text(0)).toBe('all is well');
     expect(loud.dropped).toBeGreaterThan(40_000);
@@ -58,10 +58,10 @@ describe('archive', () => {
   });
 
   it('drops the older half of a chunk where no log has another', () => {
-    const archive = createArchive(20_000);
-    const rings = Array.from({ length: 12 }, (_, number) => archive.open(serviceLog(`10.0.0.${number}`, 'etcd')));
+    const archive = createLogArchive(20_000);
+    const rings = Array.from({ length: 12 }, (_, number) => archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd')));
     for (const ring of rings) for (let line = 0; line < 12; line++) appendText(archive, ring, `line ${line}`, null);
-    const more = Array.from({ length: 12 }, (_, number) => archive.open(kernelLog(`10.0.0.${number}`)));
+    const more = Array.from({ length: 12 }, (_, number) => archive.open(kernelLogSource(`10.0.0.${number}`)));
     for (const ring of more) appendText(archive, ring, 'line 0', null);
     const halved = rings.filter((ring) => ring.first > 0 && ring.first < 12);
     expect(halved.length).toBeGreaterThan(0);
@@ -73,7 +73,7 @@ describe('archive', () => {
   });
 
   it('takes lines of 64 KiB', () => {
-    const archive = createArchive(1_000_000);
+    const archive = createLogArchive(1_000_000);
     const ring = archive.open(etcd);
     const long = 'é'.repeat(32 * 1024);
     for (const text of ['short', long, 'after']) appendText(archive, ring, text, null);
@@ -81,21 +81,21 @@ describe('archive', () => {
   });
 
   it('puts a line without a time behind its predecessor', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     for (const at of [100, null, 90, 120]) appendText(archive, ring, 'x', at);
     expect([0, 1, 2, 3].map((line) => ring.time(line))).toEqual([100, 100, 100, 120]);
   });
 
   it('lets lines before the first time that is told not push a history to now', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     for (const at of [null, null, 100, 200]) appendText(archive, ring, 'x', at);
     expect([0, 1, 2, 3].map((line) => ring.time(line))).toEqual([100, 100, 100, 200]);
   });
 
   it('believes no time of more than a day ahead', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     const offsets = [0, 25 * hourMs, Number.NaN, 23 * hourMs];
     for (const offset of offsets) appendText(archive, ring, 'x', arrivedAt + offset);
@@ -103,7 +103,7 @@ describe('archive', () => {
   });
 
   it('gives a stack trace the level of its error', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     appendText(archive, ring, 'panic: oh no', 100, 5);
     appendText(archive, ring, 'goroutine 1 [running]:', null, 0);
@@ -112,7 +112,7 @@ describe('archive', () => {
   });
 
   it('replaces a mark that is kept, and nothing else', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     appendText(archive, ring, 'x', 100);
     archive.mark(ring, someMark);
@@ -123,7 +123,7 @@ describe('archive', () => {
   });
 
   it('opens a log once, and again after it was closed', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     expect(archive.open({ ...etcd })).toBe(ring);
     appendText(archive, ring, 'x', 100);
@@ -136,7 +136,7 @@ describe('archive', () => {
   });
 
   it('has another version after each change', () => {
-    const archive = createArchive(1e6);
+    const archive = createLogArchive(1e6);
     const versions = new Set([archive.version]);
     const ring = archive.open(etcd);
     versions.add(archive.version);

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { compileLogFilter, matches, readFilter } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, matchesSearch, parseLogFilter } from '../../../source/domain/logs/filter.ts';
 import { noFilter, patternOf } from './naive.ts';
 
 /** Which of the lines pass. @throws Error when there is a problem with the filter */
 function passing(typed: string, lines: readonly string[]): readonly string[] {
-  const filter = readFilter(typed);
+  const filter = parseLogFilter(typed);
   if ('problem' in filter) throw new Error(filter.problem);
   return lines.filter(
     (line) =>
-      filter.include.every((pattern) => matches(pattern, line)) &&
-      !filter.exclude.some((pattern) => matches(pattern, line)),
+      filter.include.every((pattern) => matchesSearch(pattern, line)) &&
+      !filter.exclude.some((pattern) => matchesSearch(pattern, line)),
   );
 }
 
@@ -45,7 +45,7 @@ describe('readFilter', () => {
     ['-/x', 'the regular expression is not finished: a / is missing at the end'],
     ['ok /(/', 'invalid regular expression: unterminated group'],
   ])('names the problem of %s', (typed, problem) => {
-    expect(readFilter(typed)).toEqual({ problem });
+    expect(parseLogFilter(typed)).toEqual({ problem });
   });
 });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type LogLine, readHead, readLine } from '../../../source/domain/logs/line.ts';
+import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 
 const near = Date.UTC(2026, 10, 23, 5);
 const at = (iso: string) => Date.parse(iso);
-const read = (text: string) => readLine(text, near);
+const read = (text: string) => parseLogLine(text, near);
 
 /** A line, and what is to be read from it. */
 type Example = readonly [text: string, time: number | null, level: number, message: string, rest: string];
@@ -242,7 +242,7 @@ describe.each(Object.entries(examples))('%s', (_, lines) => {
     expect(line).toEqual({ time: line.time, level, message, rest });
     if (time === null) expect(line.time).toBeNull();
     else expect(line.time).toBeCloseTo(time, 2);
-    expect(readHead(text, near)).toEqual({ time: line.time, level });
+    expect(parseTimeAndLevel(text, near)).toEqual({ time: line.time, level });
   });
 });
 
@@ -293,7 +293,7 @@ describe('times', () => {
     ['2026-01-01T00:30:00Z', '0229 00:00:00', null],
     ['2028-01-10T00:00:00Z', '0229 00:00:00', '2028-02-29T00:00:00Z'],
   ])('near %s, klog’s %s is of %s', (now, written, expected) => {
-    const { time } = readLine(`I${written}.000000 1 a.go:1] m`, at(now));
+    const { time } = parseLogLine(`I${written}.000000 1 a.go:1] m`, at(now));
     expect(time).toBe(expected === null ? null : at(expected));
   });
 });

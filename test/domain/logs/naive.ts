@@ -1,10 +1,10 @@
 import fc from 'fast-check';
-import { type LogFilter, type Pattern, readPattern } from '../../../source/domain/logs/filter.ts';
-import type { Level } from '../../../source/domain/logs/level.ts';
+import { type LogFilter, parseSearch, type SearchPattern } from '../../../source/domain/logs/filter.ts';
+import type { LogLevel } from '../../../source/domain/logs/level.ts';
 
 /** A pattern as typed. @throws Error when there is a problem with it */
-export function patternOf(typed: string): Pattern {
-  const pattern = readPattern(typed);
+export function patternOf(typed: string): SearchPattern {
+  const pattern = parseSearch(typed);
   if (pattern === null || 'problem' in pattern) throw new Error(`${typed}: ${pattern?.problem}`);
   return pattern;
 }
@@ -51,7 +51,7 @@ export interface TypedFilter {
   readonly include: readonly string[];
   readonly exclude: readonly string[];
   readonly filter: LogFilter;
-  readonly search: Pattern | null;
+  readonly search: SearchPattern | null;
 }
 
 const typed = fc.constantFrom(...typedPatterns);
@@ -69,7 +69,7 @@ export const filters: fc.Arbitrary<TypedFilter> = fc
     filter: {
       include: include.map(patternOf),
       exclude: exclude.map(patternOf),
-      level: level as Level,
+      level: level as LogLevel,
     },
     search: search === null ? null : patternOf(search),
   }));
@@ -77,7 +77,7 @@ export const filters: fc.Arbitrary<TypedFilter> = fc
 /** The same question as the selection answers, one line and one pattern at a time. */
 export function naivelyPasses(
   { include, exclude, filter }: TypedFilter,
-  line: { readonly text: string; readonly level: Level },
+  line: { readonly text: string; readonly level: LogLevel },
 ): boolean {
   const has = (pattern: string): boolean => naivelyHas(pattern, line.text);
   return line.level >= filter.level && include.every(has) && !exclude.some(has);

@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { allLines, type LinePlace } from '../../../source/domain/logs/order.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 
-const plain = ({ ring, line }: LinePlace): LinePlace => ({ ring, line });
+const plain = ({ ring, line }: LogLinePosition): LogLinePosition => ({ ring, line });
 
 describe('order of all lines', () => {
   it('is that of a stable sort by time', () => {
     fc.assert(
       fc.property(memoryBytes, steps, fc.nat(), fc.nat({ max: 30 }), (limit, all, chance, count) => {
         const { archive, apply, kept } = createLab(limit);
-        const order = allLines(archive);
+        const order = createFullSequence(archive);
         for (const step of all) apply(step);
         const sorted = kept();
         const places = sorted.map(plain);
@@ -36,10 +36,10 @@ describe('order of all lines', () => {
     fc.assert(
       fc.property(steps, fc.nat({ max: 3 }), (all, number) => {
         const { archive, apply, kept } = createLab(20_000);
-        const order = allLines(archive);
+        const order = createFullSequence(archive);
         for (const step of all) apply(step);
         apply({ act: 'flood', source: number, lines: 1000 });
-        const ring = archive.open(serviceLog(`10.0.0.${number}`, 'etcd'));
+        const ring = archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd'));
         const places = kept().map(plain);
         const first = places.findIndex((place) => place.ring === ring);
         const dropped = { ring, line: ring.first - 1 };
@@ -52,9 +52,9 @@ describe('order of all lines', () => {
   });
 
   it('goes on from a place whose log was closed', () => {
-    const archive = createArchive(1e6);
-    const order = allLines(archive);
-    const [gone, left] = ['gone', 'left'].map((name) => archive.open(serviceLog('10.0.0.1', name)));
+    const archive = createLogArchive(1e6);
+    const order = createFullSequence(archive);
+    const [gone, left] = ['gone', 'left'].map((name) => archive.open(serviceLogSource('10.0.0.1', name)));
     if (gone === undefined || left === undefined) throw new Error('no rings');
     appendText(archive, gone, 'x', 150);
     for (const at of [100, 200]) appendText(archive, left, 'x', at);
@@ -66,7 +66,7 @@ describe('order of all lines', () => {
   it('counts what has arrived since it was made, without marks', () => {
     const { archive, apply } = createLab(1e6);
     apply({ act: 'flood', source: 0, lines: 3 });
-    const order = allLines(archive);
+    const order = createFullSequence(archive);
     apply({ act: 'flood', source: 1, lines: 4 });
     apply({ act: 'mark', source: 1 });
     apply({ act: 'close', source: 0 });
@@ -75,10 +75,10 @@ describe('order of all lines', () => {
   });
 
   it('asks each of 200 logs for few lines', () => {
-    const archive = createArchive(1e8);
+    const archive = createLogArchive(1e8);
     let asked = 0;
     const rings = Array.from({ length: 200 }, (_, number) => {
-      const ring = archive.open(serviceLog(`10.0.${number}.1`, 'etcd'));
+      const ring = archive.open(serviceLogSource(`10.0.${number}.1`, 'etcd'));
       for (let line = 0; line < 200; line++) appendText(archive, ring, 'x', line * 1000 + number);
       return ring;
     });
@@ -96,7 +96,7 @@ describe('order of all lines', () => {
         return ring.time(line);
       },
     }));
-    const order = allLines({ ...archive, rings: watched });
+    const order = createFullSequence({ ...archive, rings: watched });
     const [middle] = watched;
     if (middle === undefined) throw new Error('no ring');
     expect(order.after({ ring: middle, line: 100 }, 50)).toHaveLength(50);

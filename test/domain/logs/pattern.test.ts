@@ -1,15 +1,15 @@
 import { setFlagsFromString } from 'node:v8';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findIn, matches, readPattern, textPattern } from '../../../source/domain/logs/filter.ts';
+import { compileTextSearch, findMatchRanges, matchesSearch, parseSearch } from '../../../source/domain/logs/filter.ts';
 import { lineText } from './archive-lab.ts';
 import { naivelyHas, patternOf, typedPatterns } from './naive.ts';
 
 const parts = (typed: string, line: string): readonly string[] =>
-  findIn(patternOf(typed), line).map(({ from, to }) => line.slice(from, to));
+  findMatchRanges(patternOf(typed), line).map(({ from, to }) => line.slice(from, to));
 
 const problemOf = (typed: string): string | null => {
-  const pattern = readPattern(typed);
+  const pattern = parseSearch(typed);
   return pattern !== null && 'problem' in pattern ? pattern.problem : null;
 };
 
@@ -24,9 +24,9 @@ describe('patterns', () => {
   it('match as the naive way does', () => {
     fc.assert(
       fc.property(fc.constantFrom(...typedPatterns), lineText, (typed, line) => {
-        const found = findIn(patternOf(typed), line);
+        const found = findMatchRanges(patternOf(typed), line);
         const has = naivelyHas(typed, line);
-        expect(matches(patternOf(typed), line)).toBe(has);
+        expect(matchesSearch(patternOf(typed), line)).toBe(has);
         if (!has) expect(found).toEqual([]);
         let end = 0;
         for (const { from, to } of found) {
@@ -42,8 +42,8 @@ describe('patterns', () => {
   });
 
   it('are nothing for nothing', () => {
-    expect(readPattern('')).toBeNull();
-    expect(textPattern('')).toBeNull();
+    expect(parseSearch('')).toBeNull();
+    expect(compileTextSearch('')).toBeNull();
   });
 
   it('do not mind case while they are all small', () => {
@@ -64,7 +64,7 @@ describe('patterns', () => {
   it('take text as text', () => {
     expect(parts('a.b(c)[d]{2}+*?^$|\\', 'xa.b(c)[d]{2}+*?^$|\\x')).toEqual(['a.b(c)[d]{2}+*?^$|\\']);
     expect(parts('a/b', 'a/b')).toEqual(['a/b']);
-    expect(findIn(textPattern('/etc/') ?? patternOf('x'), 'in /etc/ssl')).toEqual([{ from: 3, to: 8 }]);
+    expect(findMatchRanges(compileTextSearch('/etc/') ?? patternOf('x'), 'in /etc/ssl')).toEqual([{ from: 3, to: 8 }]);
   });
 
   it('give whole characters', () => {
@@ -123,7 +123,7 @@ describe('patterns', () => {
 
   it('take a sign outside the basic plane for one', () => {
     const pattern = patternOf('/^a😀?b$/');
-    expect(['ab', 'a😀b', 'a\ud83db', 'a😀😀b'].map((line) => matches(pattern, line))).toEqual([
+    expect(['ab', 'a😀b', 'a\ud83db', 'a😀😀b'].map((line) => matchesSearch(pattern, line))).toEqual([
       true,
       true,
       false,
@@ -137,12 +137,12 @@ describe('patterns', () => {
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), lineText, (pieces, line) => {
         const source = pieces.join('');
-        const pattern = readPattern(`/${source}/`);
+        const pattern = parseSearch(`/${source}/`);
         if (pattern === null) throw new Error('a regular expression is something');
         if ('problem' in pattern) return;
         const expected = new RegExp(source, 'i').test(line);
-        expect(matches(pattern, line)).toBe(expected);
-        expect(Array.isArray(findIn(pattern, line))).toBe(true);
+        expect(matchesSearch(pattern, line)).toBe(expected);
+        expect(Array.isArray(findMatchRanges(pattern, line))).toBe(true);
       }),
       { numRuns: 5000 },
     );
@@ -151,7 +151,7 @@ describe('patterns', () => {
   it('end on lines that make others try for ever', () => {
     const line = `${'a'.repeat(60_000)}!`;
     for (const typed of ['/(a+)+$/', '/(a|aa)+$/', '/(.*)(.*)(.*)x/', '/(?:a*)*b/', '/A|(a+a+)+y/']) {
-      expect(matches(patternOf(typed), line)).toBe(false);
+      expect(matchesSearch(patternOf(typed), line)).toBe(false);
     }
   });
 });

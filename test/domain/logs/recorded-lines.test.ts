@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Level } from '../../../source/domain/logs/level.ts';
-import { type LogLine, readHead, readLine } from '../../../source/domain/logs/line.ts';
+import type { LogLevel } from '../../../source/domain/logs/level.ts';
+import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
@@ -17,7 +17,7 @@ function recorded(version: string, scenario: string, service: string): readonly 
 }
 
 const services = ['apid', 'containerd', 'cri', 'etcd', 'kubelet', 'machined'];
-const levels: Readonly<Record<string, Level>> = { info: 2, warn: 3, warning: 3, error: 4, I: 2, W: 3, E: 4 };
+const levels: Readonly<Record<string, LogLevel>> = { info: 2, warn: 3, warning: 3, error: 4, I: 2, W: 3, E: 4 };
 
 /** What a line of the service says, told by other means than those that are tested. */
 const expected: Readonly<Record<string, (text: string) => LogLine>> = {
@@ -71,7 +71,7 @@ describe.each(recordedVersions())('talosctl %s', (version) => {
     const expectedOf = expected[service] ?? expected.containerd;
     expect(lines.length).toBeGreaterThanOrEqual(10);
     for (const text of lines) {
-      const line = readLine(text, near);
+      const line = parseLogLine(text, near);
       const wanted = expectedOf?.(text);
       expect({ ...line, time: Math.floor(line.time ?? Number.NaN) }, text).toEqual(wanted);
     }
@@ -81,7 +81,7 @@ describe.each(recordedVersions())('talosctl %s', (version) => {
     const lines = recorded(version, 'log-garbage', 'kubelet');
     expect(lines.length).toBeGreaterThan(20);
     for (const text of lines) {
-      expect(readLine(text, near)).toEqual({ time: null, level: 0, message: text, rest: '' });
+      expect(parseLogLine(text, near)).toEqual({ time: null, level: 0, message: text, rest: '' });
     }
   });
 });
@@ -141,8 +141,8 @@ describe('whatever a line is', () => {
   it('head and line agree, and say nothing that is not so', () => {
     expect(all.length).toBeGreaterThan(5000);
     for (const text of all) {
-      const { time, level, message, rest } = readLine(text, near);
-      expect(readHead(text, near), text).toEqual({ time, level });
+      const { time, level, message, rest } = parseLogLine(text, near);
+      expect(parseTimeAndLevel(text, near), text).toEqual({ time, level });
       expect(time === null || (time >= 0 && time < Date.UTC(2201, 0, 1)), text).toBe(true);
       if (sanitizeLine(text) === text) expect(message + rest, text).not.toMatch(/[\p{Cc}\p{Cf}]/u);
     }
@@ -151,7 +151,9 @@ describe('whatever a line is', () => {
   it('its head alone tells time and level, however long it is', () => {
     for (const text of formats) {
       const padded = text.padEnd(700, ' x');
-      expect(readHead(`${padded}${' level=fatal {"level":"fatal"}'.repeat(9)}`, near)).toEqual(readHead(padded, near));
+      expect(parseTimeAndLevel(`${padded}${' level=fatal {"level":"fatal"}'.repeat(9)}`, near)).toEqual(
+        parseTimeAndLevel(padded, near),
+      );
     }
   });
 
@@ -162,8 +164,8 @@ describe('whatever a line is', () => {
       `error="${error}" level=error msg=m time="2026-12-21T02:52:03.658Z"`,
     ]) {
       const head = { time: Date.parse('2026-12-21T02:52:03.658Z'), level: 4 };
-      expect(readHead(late, near)).toEqual(head);
-      expect(readLine(late, near)).toEqual({ ...head, message: 'm', rest: `error="${error}"` });
+      expect(parseTimeAndLevel(late, near)).toEqual(head);
+      expect(parseLogLine(late, near)).toEqual({ ...head, message: 'm', rest: `error="${error}"` });
     }
   });
 
@@ -197,8 +199,8 @@ describe('whatever a line is', () => {
     ]) {
       for (const after of ['', '"', '}', ')', '"}']) {
         const text = before + body + after;
-        const { time, level, message } = readLine(text, near);
-        expect(readHead(text, near)).toEqual({ time, level });
+        const { time, level, message } = parseLogLine(text, near);
+        expect(parseTimeAndLevel(text, near)).toEqual({ time, level });
         expect(message.length).toBeLessThanOrEqual(text.length);
       }
     }

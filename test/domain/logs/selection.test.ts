@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
-import type { LinePlace } from '../../../source/domain/logs/order.ts';
-import { select } from '../../../source/domain/logs/selection.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, type ModelLine, memoryBytes, someMark, steps } from './archive-lab.ts';
 import { filters, naivelyPasses, noFilter, patternOf } from './naive.ts';
 
-const plain = ({ ring, line }: LinePlace): LinePlace => ({ ring, line });
+const plain = ({ ring, line }: LogLinePosition): LogLinePosition => ({ ring, line });
 
 /** A clock that is a millisecond further with each look: `advance` takes as many steps as it may take ms. */
 function stepClock(): () => number {
@@ -23,7 +23,9 @@ describe('selection', () => {
       fc.property(memoryBytes, steps, chunks, filters, fc.boolean(), (limit, first, then, filter, withMarks) => {
         const { archive, apply, kept } = createLab(limit);
         for (const step of first) apply(step);
-        const selection = select(archive, compileLogFilter(filter.filter, filter.search), { withMarks });
+        const selection = createFilteredSequence(archive, compileLogFilter(filter.filter, filter.search), {
+          withMarks,
+        });
         for (const [more, budget] of then) {
           for (const step of more) apply(step);
           selection.advance(budget, stepClock());
@@ -47,9 +49,9 @@ describe('selection', () => {
     const turn = fc.record({ lines: fc.nat({ max: 2500 }), budget: fc.nat({ max: 2 }) });
     fc.assert(
       fc.property(fc.array(turn, { minLength: 1, maxLength: 5 }), (turns) => {
-        const archive = createArchive(1e8);
-        const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
-        const selection = select(archive, compileLogFilter(noFilter, patternOf('/[05]$/')));
+        const archive = createLogArchive(1e8);
+        const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
+        const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('/[05]$/')));
         const look = (budget: number): boolean => selection.advance(budget, stepClock());
         for (const { lines, budget } of turns) {
           for (let line = 0; line < lines; line++) appendText(archive, ring, `flood error ${ring.next}`, null);
@@ -65,17 +67,19 @@ describe('selection', () => {
   });
 
   it('forgets the older half of a chunk that lost it', () => {
-    const archive = createArchive(20_000);
-    const selection = select(archive, compileLogFilter(noFilter, patternOf('/[05]$/')), { withMarks: true });
+    const archive = createLogArchive(20_000);
+    const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('/[05]$/')), {
+      withMarks: true,
+    });
     const numbers = Array.from({ length: 12 }, (_, number) => number);
-    const rings = numbers.map((number) => archive.open(serviceLog(`10.0.0.${number}`, 'etcd')));
+    const rings = numbers.map((number) => archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd')));
     for (const ring of rings) {
       for (const number of numbers) appendText(archive, ring, `line ${number}`, null);
       archive.mark(ring, someMark);
       selection.advance(100, stepClock());
     }
     for (const number of numbers) {
-      appendText(archive, archive.open(serviceLog(`10.0.1.${number}`, 'etcd')), 'line 0', null);
+      appendText(archive, archive.open(serviceLogSource(`10.0.1.${number}`, 'etcd')), 'line 0', null);
       while (selection.advance(100, stepClock()));
     }
     expect(rings.some(({ first }) => first > 0 && first < 12)).toBe(true);
@@ -95,13 +99,13 @@ describe('selection', () => {
       fc.property(steps, filters, fc.nat(), (all, filter, chance) => {
         const { archive, apply, kept } = createLab(1e6);
         for (const step of all) apply(step);
-        const selection = select(archive, compileLogFilter(filter.filter, filter.search));
+        const selection = createFilteredSequence(archive, compileLogFilter(filter.filter, filter.search));
         while (selection.advance(100, stepClock()));
         const lines = kept();
         const at = lines.length === 0 ? 0 : chance % lines.length;
         const place = lines[at];
         if (place === undefined) return;
-        const passing = (some: typeof lines): readonly LinePlace[] =>
+        const passing = (some: typeof lines): readonly LogLinePosition[] =>
           some.filter((line) => line.mark === null && naivelyPasses(filter, line)).map(plain);
         expect(selection.after(plain(place), 3)).toEqual(passing(lines.slice(at + 1)).slice(0, 3));
         expect(selection.before(plain(place), 3)).toEqual(passing(lines.slice(0, at)).toReversed().slice(0, 3));
@@ -114,14 +118,14 @@ describe('selection', () => {
   });
 
   it('looks at the newest lines of all logs first', () => {
-    const archive = createArchive(1e8);
-    const [old, young] = ['old', 'young'].map((name) => archive.open(serviceLog('10.0.0.1', name)));
+    const archive = createLogArchive(1e8);
+    const [old, young] = ['old', 'young'].map((name) => archive.open(serviceLogSource('10.0.0.1', name)));
     if (old === undefined || young === undefined) throw new Error('no rings');
     for (let line = 0; line < 20_000; line++) {
       appendText(archive, young, `hit ${'x'.repeat(50)}`, 1_000_000 + line);
       appendText(archive, old, `hit ${'x'.repeat(50)}`, line);
     }
-    const selection = select(archive, compileLogFilter(noFilter, patternOf('hit')));
+    const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('hit')));
     expect(selection.before(null, 10)).toEqual([]);
     expect(selection.advance(0, stepClock())).toBe(true);
     const newest = Array.from({ length: 10 }, (_, index) => ({ ring: young, line: 19_999 - index }));
@@ -134,10 +138,10 @@ describe('selection', () => {
   });
 
   it('counts as arrived what came since it was made and passes, each once', () => {
-    const archive = createArchive(40_000);
-    const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
+    const archive = createLogArchive(40_000);
+    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 10; line++) appendText(archive, ring, 'hit before', null);
-    const selection = select(archive, compileLogFilter(noFilter, patternOf('hit')));
+    const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('hit')));
     for (let line = 0; line < 5000; line++) {
       appendText(archive, ring, line % 2 === 0 ? 'hit' : 'miss', null);
       selection.advance(10, stepClock());
@@ -147,10 +151,10 @@ describe('selection', () => {
   });
 
   it('keeps to its budget by the clock it is given', () => {
-    const archive = createArchive(1e8);
-    const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
+    const archive = createLogArchive(1e8);
+    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, 'x'.repeat(100), null);
-    const selection = select(archive, compileLogFilter(noFilter, patternOf('y')));
+    const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('y')));
     let looks = 0;
     const now = (): number => {
       looks++;
@@ -165,14 +169,14 @@ describe('selection', () => {
   });
 
   it('takes long lines and those of other alphabets', () => {
-    const archive = createArchive(1e7);
-    const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
+    const archive = createLogArchive(1e7);
+    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
     const texts = ['é'.repeat(30_000), '日本 needle', `${'x'.repeat(60_000)} needle`, 'NEEDLE', '\ufeffneedle'];
     for (const text of texts) appendText(archive, ring, text, null);
-    const selection = select(archive, compileLogFilter(noFilter, patternOf('needle')));
+    const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('needle')));
     while (selection.advance(1, stepClock()));
     expect(selection.after(null, 9).map(({ line }) => line)).toEqual([1, 2, 3, 4]);
-    const exact = select(archive, compileLogFilter(noFilter, patternOf('/^NEED/')));
+    const exact = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('/^NEED/')));
     while (exact.advance(1, stepClock()));
     expect(exact.after(null, 9).map(({ line }) => line)).toEqual([3]);
   });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import {
-  likelyCpuChips,
+  listLikelyCpuChips,
   parseSensorCelsius,
   toTemperatureMeter,
   toTrafficMeter,
@@ -36,7 +36,7 @@ it('asks the chip of the CPU first, and no disk', () => {
     'platform/coretemp.0/hwmon/hwmon3',
   ];
   const entries = targets.map((path, at) => ({ name: `hwmon${at}`, target: `../../devices/${path}` }));
-  expect(likelyCpuChips(entries as FileEntry[])).toEqual(['hwmon3', 'hwmon0', 'hwmon2']);
+  expect(listLikelyCpuChips(entries as FileEntry[])).toEqual(['hwmon3', 'hwmon0', 'hwmon2']);
 });
 
 it('judges a temperature only by the limit of its sensor', () => {

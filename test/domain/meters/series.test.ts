@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { buildLoadGraph, type Meters, noMeters } from '../../../source/domain/meters/meters.ts';
+import { buildLoadGraph, type ClusterMeters, emptyMeters } from '../../../source/domain/meters/meters.ts';
 import { withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
-import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
+import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 
-const ending = (minute: number, values: readonly number[]): Meters => metersEnding('a', values, { minute });
-const cpu = (meters: Meters, columns: number, address = 'a') => buildLoadGraph(meters, address, 'cpu', columns).values;
+const ending = (minute: number, values: readonly number[]): ClusterMeters => metersEnding('a', values, { minute });
+const cpu = (meters: ClusterMeters, columns: number, address = 'a') =>
+  buildLoadGraph(meters, address, 'cpu', columns).values;
 const times = (count: number, value: number): number[] => Array(count).fill(value);
 
 describe('a graph', () => {
   it('has one column per minute after a first start', () => {
     const graph = buildLoadGraph(ending(1000, [10, 0, 30]), 'a', 'cpu', 5);
     expect(graph).toEqual({ values: [null, null, 10, 0, 30], minutes: 5 });
-    expect(cpu(noMeters, 2)).toEqual([null, null]);
+    expect(cpu(emptyMeters, 2)).toEqual([null, null]);
   });
 
   it('spans more time as the history grows, up to the limit', () => {
@@ -22,7 +23,7 @@ describe('a graph', () => {
   });
 
   it('shows a short outage in a wide column, but not a short time without a reading', () => {
-    const values = [...times(20, 8), unmeasuredMark, ...times(9, 8), awayMark, ...times(9, 8)];
+    const values = [...times(20, 8), unmeasuredMark, ...times(9, 8), outageMark, ...times(9, 8)];
     expect(buildLoadGraph(ending(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
   });
 
@@ -40,7 +41,7 @@ describe('the past of an earlier session', () => {
   });
 
   it('loses what lies in the future, and is dropped when it is too old', () => {
-    const now = { ...noMeters, minute: 1000 };
+    const now = { ...emptyMeters, minute: 1000 };
     expect(cpu(withPastMeters(now, ending(1001, [1, 2])), 2)).toEqual([null, 1]);
     expect(withPastMeters(now, ending(500, [1])).byAddress).toEqual({});
   });

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
-import type { Method } from '../../../source/domain/apply/change.ts';
+import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 
 const worker = '10.0.1.1';
 
 /** A plan that gives the node a new configuration in this way. */
-function planFor(method: Method, nodes: readonly NodeRecord[], address: string) {
+function planFor(method: ApplyMethod, nodes: readonly NodeRecord[], address: string) {
   const input = makeInput({ nodes });
   const change = { differences: [], lines: ['machine.env: A → B'], notes: [], method };
   const survey = { ...input.survey, changes: { [address]: { kind: 'ready', change } as const } };
   const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
-  return makePowerPlan({ ...input, survey }, { task, addresses: [address], overrides: [] });
+  return buildPowerPlan({ ...input, survey }, { task, addresses: [address], overrides: [] });
 }
 
-function checkNodes(method: Method, nodes: readonly NodeRecord[]) {
+function checkNodes(method: ApplyMethod, nodes: readonly NodeRecord[]) {
   const plan = planFor(method, nodes, worker);
   return { verdict: plan.verdict, check: plan.checks.find(({ id }) => id === 'nodes') };
 }
@@ -65,7 +65,7 @@ it('has nothing to do, and is not blocked, if every node is up to date', () => {
   const changes = { [worker]: { kind: 'left out', reason: 'up to date' } as const };
   const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
   const plan = (...addresses: readonly string[]) =>
-    makePowerPlan({ ...input, survey: { ...input.survey, changes } }, { task, addresses, overrides: [] });
+    buildPowerPlan({ ...input, survey: { ...input.survey, changes } }, { task, addresses, overrides: [] });
   expect(plan(worker).verdict).toBe('nothing to do');
   expect(plan(worker).checks.filter(({ status }) => status === 'blocked')).toEqual([]);
   expect(plan(worker, '10.9.9.9').verdict).toBe('blocked');

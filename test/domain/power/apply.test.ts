@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ConfigChangeStatus } from '../../../source/domain/apply/change.ts';
-import { applyDoes, configurationFindings } from '../../../source/domain/power/apply.ts';
+import { configurationFindings, describeApplySteps } from '../../../source/domain/power/apply.ts';
 import type { ApplyTask } from '../../../source/domain/power/types.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import { makeNode } from '../../helpers/nodes.ts';
@@ -31,7 +31,7 @@ it('a plan counts what it removes from a node', () => {
     differences: [{ ...gone, folder: undefined, node: 'A' }],
     ...{ lines: ['machine.env: A, removed'], notes: [], method: 'staged' as const },
   };
-  expect(applyDoes(inputWith({ [ryzen]: { kind: 'ready', change } }), task, ryzen)).toEqual([
+  expect(describeApplySteps(inputWith({ [ryzen]: { kind: 'ready', change } }), task, ryzen)).toEqual([
     expect.stringMatching(/^1 change \(1 removal\), staged/),
     'machine.env: A, removed',
   ]);

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { powerCommand } from '../../../source/domain/power/effects-on-node.ts';
+import { buildPowerCommand } from '../../../source/domain/power/effects-on-node.ts';
 import type { ApplyTask, PowerTask } from '../../../source/domain/power/types.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../run/power-lab.ts';
 
 type Task = Exclude<PowerTask, ApplyTask>;
 
 const commandOf = (task: Task, talosctlVersion: string | null = 'v1.13.3', drainSeconds: number | null = null) =>
-  powerCommand(task, { talosctlVersion, drainSeconds }).join(' ');
+  buildPowerCommand(task, { talosctlVersion, drainSeconds }).join(' ');
 
 it.each([
   [reboot, 'v1.13.3', null, 'reboot --wait --timeout 30m --progress plain'],

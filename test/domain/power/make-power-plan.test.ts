@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../source/domain/failure.ts';
 import type { Loaded } from '../../../source/domain/loaded.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerCheckId, PowerOverride, PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
 import type { ClusterSurvey } from '../../../source/domain/preflight/survey.ts';
 import { homelabNode, member, memberId, ok, readAt } from '../../helpers/nodes.ts';
@@ -25,7 +25,7 @@ function planOf(
   cluster: InputOptions = { nodes: controlPlanes(3) },
   overrides: readonly PowerOverride[] = [],
 ): PowerPlan {
-  return makePowerPlan(makeInput(cluster), { task, addresses, overrides });
+  return buildPowerPlan(makeInput(cluster), { task, addresses, overrides });
 }
 
 const check = (plan: PowerPlan, id: PowerCheckId) => {

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { type Loaded, loading } from '../../../source/domain/loaded.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { type Loaded, loadingState } from '../../../source/domain/loaded.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import type { Finding, MachineConfiguration } from '../../../source/domain/preflight/survey.ts';
+import type { Finding, MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, readSurvey } from '../../helpers/plans.ts';
 
 const address = '10.0.0.2';
 const plain = { installImage: null, extraKernelArguments: [], clusterEndpoint: null, virtualAddresses: [] };
-const inputWith = (configuration: Loaded<MachineConfiguration>) =>
+const inputWith = (configuration: Loaded<MachineConfigSummary>) =>
   makeInput({
     nodes: controlPlanes(3),
     surveys: { [address]: readSurvey({ configuration }) },
     choices: { target: { version: 'v1.13.9', image: null } },
   });
-const planOf = (task: PowerTask, configuration: Loaded<MachineConfiguration>) =>
-  makePowerPlan(inputWith(configuration), { task, addresses: [address], overrides: [] });
+const planOf = (task: PowerTask, configuration: Loaded<MachineConfigSummary>) =>
+  buildPowerPlan(inputWith(configuration), { task, addresses: [address], overrides: [] });
 const said = ({ checks }: { readonly checks: readonly { readonly findings: readonly Finding[] }[] }) =>
   checks.flatMap(({ findings }) => findings.map(({ status, reason }) => `${status}: ${reason}`)).join('\n');
 
@@ -55,7 +55,7 @@ describe.each([
 });
 
 it('a reboot waits for the configuration, and warns if it cannot be read', () => {
-  expect(planOf(reboot, loading).verdict).toBe('reading');
+  expect(planOf(reboot, loadingState).verdict).toBe('reading');
   const error = { kind: 'permission', message: 'not authorized', hint: null } as const;
   const plan = planOf(reboot, { status: 'failed', error, at: 0 });
   expect(plan.verdict).toBe('ready');
@@ -73,7 +73,7 @@ const task = {
 it('an upgrade of Kubernetes warns of a failed service, and a reboot only of those on other nodes', () => {
   const services = [{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }] as const;
   const input = makeInput({ nodes: controlPlanes(3, { services }) });
-  const saidOf = (task: PowerTask) => said(makePowerPlan(input, { task, addresses: [address], overrides: [] }));
+  const saidOf = (task: PowerTask) => said(buildPowerPlan(input, { task, addresses: [address], overrides: [] }));
   expect(saidOf(task)).toMatch(/warning: cp-2: kubelet failed/);
   expect(saidOf(reboot).match(/cp-\d(?=: kubelet failed)/g)).toEqual(['cp-1', 'cp-3']);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Loaded } from '../../../source/domain/loaded.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
-import type { ApiServer } from '../../../source/domain/preflight/survey.ts';
+import type { ApiServerStatus } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
@@ -12,12 +12,12 @@ import { reboot, reset, rollback, shutdown } from '../run/power-lab.ts';
 const nodes = [...controlPlanes(3), ...workers(1)];
 const [first = '', second = '', third = '', worker = ''] = nodes.map(({ address }) => address);
 
-function withServers(apiServers: Loaded<readonly ApiServer[]>): PlanInput {
+function withServers(apiServers: Loaded<readonly ApiServerStatus[]>): PlanInput {
   const input = makeInput({ nodes });
   return { ...input, survey: { ...input.survey, cluster: { ...input.survey.cluster, apiServers } } };
 }
 
-const cluster = (...states: readonly ApiServer['state'][]): PlanInput =>
+const cluster = (...states: readonly ApiServerStatus['state'][]): PlanInput =>
   withServers(
     ok(
       states.map((state, at) => ({
@@ -30,7 +30,7 @@ const cluster = (...states: readonly ApiServer['state'][]): PlanInput =>
   );
 
 const checkOf = (input: PlanInput, task: PowerTask, ...addresses: readonly string[]) =>
-  makePowerPlan(input, { task, addresses, overrides: [] }).checks.find(({ id }) => id === 'api-servers');
+  buildPowerPlan(input, { task, addresses, overrides: [] }).checks.find(({ id }) => id === 'api-servers');
 
 describe.each([reboot, shutdown, rollback, reset])('a $kind', (task) => {
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { EtcdSummary, MemberCondition } from '../../../source/domain/etcd.ts';
-import type { NodeRecord, Role } from '../../../source/domain/node.ts';
-import { meanwhile } from '../../../source/domain/preflight/availability.ts';
+import type { EtcdMemberCondition, EtcdSummary } from '../../../source/domain/etcd.ts';
+import type { NodeRecord, NodeRole } from '../../../source/domain/node.ts';
+import { describeAvailability } from '../../../source/domain/preflight/availability.ts';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { computeQuorum } from '../../../source/domain/quorum.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
@@ -12,7 +12,7 @@ const voters = (count: number): Fault[] => Array<Fault>(count);
 
 /** etcd with so many members, named m1, m2, …; a hole is a healthy voter. */
 function etcdOf(faults: readonly (Fault | undefined)[]): EtcdSummary {
-  const members = Array.from(faults, (fault, index): MemberCondition => {
+  const members = Array.from(faults, (fault, index): EtcdMemberCondition => {
     const name = `m${index + 1}`;
     const healthy = !fault?.startsWith('lost');
     const reason = healthy ? null : 'is not responding';
@@ -36,11 +36,11 @@ function etcdOf(faults: readonly (Fault | undefined)[]): EtcdSummary {
 }
 
 const unknown: EtcdSummary = { ...etcdOf([]), members: null, memberCount: null, quorum: null };
-const controlPlane = (id: string | null = 'm1') => ({ role: 'controlplane' as Role | null, memberId: id });
+const controlPlane = (id: string | null = 'm1') => ({ role: 'controlplane' as NodeRole | null, memberId: id });
 const worker = { role: 'worker', memberId: null } as const;
 
 describe('meanwhile', () => {
-  const nodeOf = (address: string, role: Role, rest: Partial<NodeRecord> = {}) =>
+  const nodeOf = (address: string, role: NodeRole, rest: Partial<NodeRecord> = {}) =>
     makeNode(address, { machineType: role, kubernetes: { name: address, ready: true, cordoned: false } }, rest);
   const names = (count: number, letter: string) => Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
   const clusterOf = (controlPlanes: number, workers: number) => [
@@ -56,22 +56,22 @@ describe('meanwhile', () => {
     [3, ['etcd 2/3, can lose 0', '2 of 3 control planes']],
     [5, ['etcd 4/5, can lose 1', '4 of 5 control planes']],
   ])('of %i control planes without one', (count, expected) => {
-    expect(meanwhile(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
+    expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
   });
 
   it('a worker leaves etcd as it is', () => {
-    expect(meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 2), null)).toEqual(['1 of 2 workers']);
+    expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2), null)).toEqual(['1 of 2 workers']);
   });
 
   it('a learner takes no vote with it', () => {
     const etcd = etcdOf(['learner', ...voters(3)]);
-    expect(meanwhile(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, can lose 1');
+    expect(describeAvailability(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, can lose 1');
   });
 
   it('nodes that do not answer are not up', () => {
     const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
     const etcd = etcdOf([...voters(2), 'lost']);
-    expect(meanwhile(etcd, m1, nodes, null)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
+    expect(describeAvailability(etcd, m1, nodes, null)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
   });
 
   it.each([
@@ -80,12 +80,12 @@ describe('meanwhile', () => {
     ['the list of members', { ...etcdOf(voters(1)), list: 'failed' }, 'm1'],
   ] as const)('is not known where %s is not', (_, etcd, id) => {
     const down = { ...controlPlane(id), address: 'm1' };
-    expect(meanwhile(etcd, down, clusterOf(3, 0), null)[0]).toBe('unknown how many etcd members stay up');
+    expect(describeAvailability(etcd, down, clusterOf(3, 0), null)[0]).toBe('unknown how many etcd members stay up');
   });
 
   it('says nothing of a role that is not known', () => {
     const down = { role: null, memberId: 'm1', address: 'm1' };
-    expect(meanwhile(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, can lose 0']);
+    expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, can lose 0']);
   });
 
   describe('the pods', () => {
@@ -105,13 +105,16 @@ describe('meanwhile', () => {
       [2, { w1: { cordoned: true } }, ['2 pods on it, even though it is cordoned']],
       [0, {}, []],
     ])('%i, %j', (pods, changes, expected) => {
-      const texts = meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 3), reportOf(pods, changes));
+      const texts = describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), reportOf(pods, changes));
       expect(texts).toEqual(['2 of 3 workers', ...expected]);
     });
 
     it('go only where taints let them', () => {
       const reported = (places: KubernetesReport['places']) =>
-        meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 3), { ...reportOf(12, {}), ...(places && { places }) });
+        describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), {
+          ...reportOf(12, {}),
+          ...(places && { places }),
+        });
       expect(reported({ w1: { nodes: 0, stuck: 12 } }).at(-1)).toBe('12 pods that cannot run elsewhere');
       expect(reported({ w1: { nodes: 3, stuck: 4 } }).at(-1)).toBe(
         '12 pods to evict, 3 nodes can take them, but 4 cannot run elsewhere',
@@ -120,15 +123,15 @@ describe('meanwhile', () => {
 
     it('stay where the only control plane goes down: there is nobody to move them', () => {
       const report = { ...reportOf(3, {}), evictable: { m1: 3 } };
-      const texts = meanwhile(etcdOf(voters(1)), m1, clusterOf(1, 2), report);
+      const texts = describeAvailability(etcdOf(voters(1)), m1, clusterOf(1, 2), report);
       expect(texts.at(-1)).toBe('3 pods that cannot run elsewhere');
-      const several = meanwhile(etcdOf(voters(3)), m1, clusterOf(3, 2), report);
+      const several = describeAvailability(etcdOf(voters(3)), m1, clusterOf(3, 2), report);
       expect(several.at(-1)).toBe('3 pods to evict, 3 nodes can take them');
     });
 
     it('are not known of a node that is not in Kubernetes', () => {
       const nodes = [makeNode('w1', { machineType: 'worker', kubernetes: null })];
-      expect(meanwhile(etcdOf(voters(3)), w1, nodes, reportOf(3, {}))).toEqual(['no other worker is up']);
+      expect(describeAvailability(etcdOf(voters(3)), w1, nodes, reportOf(3, {}))).toEqual(['no other worker is up']);
     });
   });
 });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
+  buildDisruptionReport,
   type DisruptionBudget,
+  getPodDestinations,
   isTolerated,
   type Pod,
-  podPlaces,
-  reportDisruptions,
 } from '../../../source/domain/preflight/disruptions.ts';
 
 const nodes = [
@@ -42,7 +42,7 @@ function budget(changes: Partial<DisruptionBudget> = {}): DisruptionBudget {
 }
 
 const report = (pods: readonly Pod[], budgets: readonly DisruptionBudget[] = []) =>
-  reportDisruptions({ nodes, pods, budgets });
+  buildDisruptionReport({ nodes, pods, budgets });
 
 const isBlocked = (one: Partial<Pod>, ...budgets: readonly DisruptionBudget[]) =>
   report([pod(one)], budgets).blocked.length > 0;
@@ -56,7 +56,7 @@ describe('where the pods of a drained node can go', () => {
   const controlPlanes = ['m1', 'm2'].map((name) => ({ name, ...open, taints }));
   const placesWith = (workers: readonly string[], pods: readonly Pod[]) => {
     const all = [...controlPlanes, ...workers.map((name) => ({ name, ...open }))];
-    return podPlaces(reportDisruptions({ nodes: all, pods, budgets: [] }), 'w1');
+    return getPodDestinations(buildDisruptionReport({ nodes: all, pods, budgets: [] }), 'w1');
   };
   const own = pod({ node: 'w1' });
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import {
   findDocumentBlocker,
   findDowngradeConfigBlocker,
-  unknownDocuments,
+  findUnsupportedKinds,
 } from '../../../source/domain/preflight/documents.ts';
 import { nodeConfigurations } from '../../helpers/configurations.ts';
 import { denied } from '../../helpers/nodes.ts';
@@ -16,17 +16,17 @@ const kindsOf = (version: string): readonly string[] =>
 it('knows which Talos knows the documents that a fresh node has', () => {
   const [old, current] = [kindsOf('v1.13.3'), kindsOf('v1.14.0-rc.1')];
   expect(old).toEqual(['HostnameConfig']);
-  expect(unknownDocuments(old, 'v1.12.0')).toEqual([]);
-  expect(unknownDocuments(old, 'v1.11.6')).toEqual(['HostnameConfig']);
-  expect(unknownDocuments(current, 'v1.14.0-rc.1')).toEqual([]);
-  expect(unknownDocuments(current, 'v1.13.14')).toContain('KubeletConfig');
-  expect(unknownDocuments(current, 'v1.13.14')).not.toContain('ResolverConfig');
+  expect(findUnsupportedKinds(old, 'v1.12.0')).toEqual([]);
+  expect(findUnsupportedKinds(old, 'v1.11.6')).toEqual(['HostnameConfig']);
+  expect(findUnsupportedKinds(current, 'v1.14.0-rc.1')).toEqual([]);
+  expect(findUnsupportedKinds(current, 'v1.13.14')).toContain('KubeletConfig');
+  expect(findUnsupportedKinds(current, 'v1.13.14')).not.toContain('ResolverConfig');
 });
 
 it('takes a kind that it has never heard of for a newer one', () => {
-  expect(unknownDocuments(['DiskSMARTConfig'], 'v1.14.8')).toEqual(['DiskSMARTConfig']);
-  expect(unknownDocuments(['DiskSMARTConfig'], 'v1.15.0')).toEqual([]);
-  expect(unknownDocuments(['DiskSMARTConfig'], null)).toEqual([]);
+  expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.14.8')).toEqual(['DiskSMARTConfig']);
+  expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.15.0')).toEqual([]);
+  expect(findUnsupportedKinds(['DiskSMARTConfig'], null)).toEqual([]);
 });
 
 it('says what would happen', () => {
@@ -37,10 +37,10 @@ it('says what would happen', () => {
 });
 
 it('counts on no configuration that was not read, if the node goes back to an older minor', () => {
-  const against = (configuration: typeof loading, to: string) =>
+  const against = (configuration: typeof loadingState, to: string) =>
     findDowngradeConfigBlocker('ryzen', configuration, 'v1.14.1', to);
   const unknown = 'unknown whether Talos 1.13 can read the configuration of ryzen';
-  expect(against(loading, 'v1.13.3')).toBe(`${unknown}: it is not read yet`);
+  expect(against(loadingState, 'v1.13.3')).toBe(`${unknown}: it is not read yet`);
   expect(against(denied, 'v1.13.3')).toContain(`${unknown}: `);
-  expect(against(loading, 'v1.14.0')).toBeNull();
+  expect(against(loadingState, 'v1.14.0')).toBeNull();
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { endpointFor } from '../../../source/domain/preflight/endpoint.ts';
+import { chooseEndpointForNode } from '../../../source/domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
-import { initialSurvey, unreadNode } from '../../../source/domain/preflight/survey.ts';
+import { createEmptySurvey, emptyNodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { failingContact, homelabNode, makeNode, ok } from '../../helpers/nodes.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
@@ -24,9 +24,9 @@ function choose(address: string, { endpoints, inUse, nodes = cluster, members = 
     clusterEndpoint: null,
     virtualAddresses: virtual,
   });
-  const survey = { ...initialSurvey([]), nodes: { [ryzen]: { ...unreadNode, configuration } } };
+  const survey = { ...createEmptySurvey([]), nodes: { [ryzen]: { ...emptyNodeSurvey, configuration } } };
   const input = { endpoints, endpoint: inUse ?? null, nodes, memberAddresses: members, survey };
-  const { endpoint, kind } = endpointFor(address, input as unknown as PlanInput);
+  const { endpoint, kind } = chooseEndpointForNode(address, input as unknown as PlanInput);
   return [endpoint, kind];
 }
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { planDeleteNode, planDrain } from '../../../source/domain/actions/plan-node-object.ts';
-import { loading, withError } from '../../../source/domain/loaded.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { loadingState, withError } from '../../../source/domain/loaded.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import type { Check, PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../../source/domain/preflight/survey.ts';
-import { begin } from '../../../source/domain/run/machine.ts';
-import { powerRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { recheck } from '../../../source/domain/run/recheck.ts';
-import type { Damage, Hazard, StorageState } from '../../../source/domain/storage/types.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
+import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
+import { recheckStep } from '../../../source/domain/run/recheck.ts';
+import type { DataDamage, NodeHazard, StorageState } from '../../../source/domain/storage/types.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
@@ -36,11 +36,11 @@ const about = (kind: string, subject: string) => ({
   message: `${subject}: ${kind}`,
   remedy: 'the cure',
 });
-const damage = (subject: string, gravity: Damage['gravity'] = 'degraded'): Damage => ({
+const damage = (subject: string, gravity: DataDamage['gravity'] = 'degraded'): DataDamage => ({
   ...about('degraded', subject),
   gravity,
 });
-const hazard = (subject: string, rest: Partial<Hazard> = {}): Hazard => ({
+const hazard = (subject: string, rest: Partial<NodeHazard> = {}): NodeHazard => ({
   ...about('last', subject),
   node: 'w-1',
   status: 'blocked',
@@ -78,7 +78,7 @@ const open = (plan: Checked, id?: string) =>
   );
 const reasons = (plan: Checked, id?: string) => found(plan, id).map(({ reason }) => reason);
 const power = (input: PlanInput, task: PowerTask, addresses = [one], overrides: readonly PowerOverride[] = []) =>
-  makePowerPlan(input, { task, addresses, overrides });
+  buildPowerPlan(input, { task, addresses, overrides });
 
 describe('budgets', () => {
   it('block nothing if the operator lifts them', () => {
@@ -147,7 +147,7 @@ describe('the storage check', () => {
     'says before a $kind that the storage could not be looked for',
     (task) => {
       const input = makeInput({ nodes });
-      const kubernetes = withError(loading, { kind: 'refused', message: 'no forwarding', hint: null }, 0);
+      const kubernetes = withError(loadingState, { kind: 'refused', message: 'no forwarding', hint: null }, 0);
       const unread = {
         ...input,
         survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } },
@@ -224,11 +224,11 @@ describe('replicas that go with a machine', () => {
 
   it('do not stop a shutdown of several nodes halfway', () => {
     const options = { soak: 0, gateCommand: null, gateRetries: 0 };
-    const plan = powerRunPlan(power(input, shutdown, [two, three]), input, options);
+    const plan = buildPowerRunPlan(power(input, shutdown, [two, three]), input, options);
     if (!plan) throw new Error('the plan is not ready');
-    const { state } = begin(plan);
+    const { state } = initRunState(plan);
     const nodes = state.nodes.map((own, at) => (at === 0 ? { ...own, state: 'done' as const, starts: 1 } : own));
-    const { blocked, found: asked } = recheck(
+    const { blocked, found: asked } = recheckStep(
       { ...state, nodes, at: 1 },
       'shutdown',
       inputOf({ damages: [damage('photos')] }),
@@ -283,7 +283,7 @@ describe('a new configuration', () => {
     expect(open(power(input, task(false)))).toEqual([]);
     expect(open(power(input, task(true)))).toHaveLength(1);
     const overrides = [{ check: 'storage', address: one, key: 'longhorn/last/db' }] as const;
-    const run = powerRunPlan(power(input, task(true), [one], overrides), input, options);
+    const run = buildPowerRunPlan(power(input, task(true), [one], overrides), input, options);
     expect(run?.nodes.map((step) => step.task)).toMatchObject([{ overrides }]);
   });
 });

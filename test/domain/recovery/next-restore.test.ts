@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { nodeName } from '../../../source/domain/node.ts';
-import { nextRestore, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
-import { listsEtcdImage, showsEmptyEtcd } from '../../../source/domain/recovery/planes.ts';
+import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
+import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/planes.ts';
 import {
+  getRestoreStepLabel,
   previewRestore,
-  restoreOutlook,
   restorePreviewLines,
 } from '../../../source/domain/recovery/restore-preview.ts';
-import { type RestoreObservation, startMemory } from '../../../source/domain/recovery/restore-state.ts';
+import { createRestoreProgress, type RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
@@ -24,7 +24,10 @@ const named = (value: unknown) =>
 function dryRun(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}, waitedMs = 0) {
   const sight = sightOf(planes, rest);
   const measured = new Map(sight.nodes.map(({ address }) => [address, []]));
-  const memory = { ...updateRestoreProgress(startMemory(), { ...sight, now: sight.now - waitedMs }), measured };
+  const memory = {
+    ...updateRestoreProgress(createRestoreProgress(), { ...sight, now: sight.now - waitedMs }),
+    measured,
+  };
   const preview = previewRestore(sight, memory);
   const lines = restorePreviewLines(sight, preview, {
     file: 'db',
@@ -33,7 +36,7 @@ function dryRun(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}
   });
   return {
     step: named(preview.step),
-    outlook: restoreOutlook(sight, preview),
+    outlook: getRestoreStepLabel(sight, preview),
     asked: preview.questions.map((one) => (one.kind === 'accept' ? one.risk : one.kind)),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     text: lines.filter((line) => typeof line === 'string').join('\n'),
@@ -50,7 +53,7 @@ const orderedAgo = (index: number, ms: number) => ({
 it.each(['healthy', 'degraded', 'alarm', 'learner'] as const)('%s: there is nothing to restore', (name) => {
   const state = etcdStates[name];
   const sight = sightOf([], { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) });
-  expect(nextRestore(sight, startMemory())).toEqual({ kind: 'has quorum' });
+  expect(nextRestoreStep(sight, createRestoreProgress())).toEqual({ kind: 'has quorum' });
 });
 
 describe('before the first wipe', () => {
@@ -221,7 +224,7 @@ it.each([
   ['registry.k8s.io/etcd:v3.5.21', null, true],
   ['ghcr.io/siderolabs/kubelet:v1.34.1', null, false],
 ])('whether %s is the etcd image %s', (listed, wanted, isSo) => {
-  expect(listsEtcdImage([listed], wanted)).toBe(isSo);
+  expect(hasEtcdImage([listed], wanted)).toBe(isSo);
 });
 
 it('says how old the saved data is, because an earlier restore may have left it', () => {
@@ -238,9 +241,9 @@ it('the kernel log proves an empty etcd only until the service changes its state
   const other = '[talos] service[kubelet](Running): Health check successful';
   const empty =
     '[talos] etcd is waiting to join the cluster, if this node is the first node in the cluster, please run `talosctl bootstrap` against one of the following IPs:';
-  expect(showsEmptyEtcd([prepares, empty, other])).toBe(true);
-  expect(showsEmptyEtcd([empty])).toBe(true);
-  expect(showsEmptyEtcd([])).toBe(false);
-  expect(showsEmptyEtcd([prepares, other])).toBe(false);
-  expect(showsEmptyEtcd([prepares, empty, started, prepares])).toBe(false);
+  expect(isEtcdEmptyInLog([prepares, empty, other])).toBe(true);
+  expect(isEtcdEmptyInLog([empty])).toBe(true);
+  expect(isEtcdEmptyInLog([])).toBe(false);
+  expect(isEtcdEmptyInLog([prepares, other])).toBe(false);
+  expect(isEtcdEmptyInLog([prepares, empty, started, prepares])).toBe(false);
 });

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import type { Loaded } from '../../../source/domain/loaded.ts';
-import { noChoices } from '../../../source/domain/preflight/plan.ts';
+import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import {
-  afterReplacementStep,
-  nextReplacement,
-  nothingReplaced,
+  emptyReplacementHistory,
+  nextReplacementStep,
   type ReplacementStep,
+  recordReplacementStep,
 } from '../../../source/domain/recovery/replacement.ts';
 import { planInput } from '../../../source/state/preflight/plan-input.ts';
 import { remainsIn } from '../../../source/state/selectors.ts';
@@ -73,7 +73,7 @@ function seen(world: World, moment: Moment, now: number) {
     kubernetesNodes: moment.kubernetes === 'read' ? ok(objectsWith(moment.isReady)) : unread,
     readOnly: moment.isReadOnly,
   });
-  const input = planInput(state, survey, noChoices, releases, now);
+  const input = planInput(state, survey, defaultUpgradeChoices, releases, now);
   return remainsIn(state, node, (request) => planAction(request, input));
 }
 
@@ -119,9 +119,9 @@ function broken(step: ReplacementStep, world: World, moment: Moment, session: Se
 /** The user runs the command again whenever it ends. @returns the kinds of all steps */
 function play(world: World, all: readonly Moment[]): readonly string[] {
   const fresh = (): Session => ({ wasAsked: false, wasSaved: false, firstWaitAt: null });
-  let [history, session, now] = [nothingReplaced, fresh(), readAt];
+  let [history, session, now] = [emptyReplacementHistory, fresh(), readAt];
   return all.map((moment) => {
-    const step = nextReplacement(seen(world, moment, now), history, now);
+    const step = nextReplacementStep(seen(world, moment, now), history, now);
     expect(broken(step, world, moment, session, now)).toEqual([]);
     if (step.kind === 'remove' && moment.outcome !== 'failed') {
       world[step.request.kind === 'remove member' ? 'hasMember' : 'hasObject'] = false;
@@ -129,8 +129,8 @@ function play(world: World, all: readonly Moment[]): readonly string[] {
     if (step.kind === 'ask') session.wasAsked = true;
     if (step.kind === 'snapshot') session.wasSaved = true;
     if (step.kind === 'wait') session.firstWaitAt ??= now;
-    history = afterReplacementStep(history, step, now);
-    if (moment.outcome !== 'done' || !('request' in step)) [history, session] = [nothingReplaced, fresh()];
+    history = recordReplacementStep(history, step, now);
+    if (moment.outcome !== 'done' || !('request' in step)) [history, session] = [emptyReplacementHistory, fresh()];
     now += moment.takesMs;
     return step.kind;
   });

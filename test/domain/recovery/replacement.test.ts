@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
 import { findEtcdMemberId } from '../../../source/domain/etcd.ts';
-import type { MemberView } from '../../../source/domain/etcd-members.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import type { EtcdMemberView } from '../../../source/domain/etcd-members.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import {
-  afterReplacementStep,
-  nextReplacement,
-  nothingReplaced,
-  type Remains,
+  emptyReplacementHistory,
+  nextReplacementStep,
   type ReplacementHistory,
+  type ReplacementObservation,
+  recordReplacementStep,
 } from '../../../source/domain/recovery/replacement.ts';
 import { denied, failingContact, homelabNode, ok } from '../../helpers/nodes.ts';
 
 const alive = homelabNode('m1mac');
 const dead = { ...alive, contact: failingContact(3) };
-const member = { id: 'b985', name: 'm1mac', role: 'member', standing: 'unhealthy' } as MemberView;
+const member = { id: 'b985', name: 'm1mac', role: 'member', standing: 'unhealthy' } as EtcdMemberView;
 const object = (name: string, ready = false, address = '192.168.1.9') =>
   ({ name, role: 'controlplane', ready, addresses: [address] }) as const;
-const remains: Remains = {
+const remains: ReplacementObservation = {
   node: dead,
   nodes: [homelabNode('intel'), dead],
   member,
@@ -27,15 +27,15 @@ const remains: Remains = {
 const ready = { objects: ok([object('m1mac', true)]) };
 const waited = { waitsSince: 0 };
 
-const next = (seen: Partial<Remains>, done: Partial<ReplacementHistory> = {}, now = 0) =>
-  nextReplacement({ ...remains, ...seen }, { ...nothingReplaced, ...done }, now);
+const next = (seen: Partial<ReplacementObservation>, done: Partial<ReplacementHistory> = {}, now = 0) =>
+  nextReplacementStep({ ...remains, ...seen }, { ...emptyReplacementHistory, ...done }, now);
 
 /** All steps, if each succeeds and the lists stay as they are. */
-function stepsFor(seen: Partial<Remains>, history = nothingReplaced): readonly string[] {
+function stepsFor(seen: Partial<ReplacementObservation>, history = emptyReplacementHistory): readonly string[] {
   const step = next(seen, history);
   if (!('request' in step)) return ['cause' in step ? step.cause : step.kind];
   const name = step.kind === 'remove' ? step.request.kind : step.kind;
-  return [name, ...stepsFor(seen, afterReplacementStep(history, step, 0))];
+  return [name, ...stepsFor(seen, recordReplacementStep(history, step, 0))];
 }
 
 it('saves a snapshot, removes the member, deletes the Node object; then the new machine can join', () => {
@@ -76,7 +76,7 @@ it('leaves the Node object to a successor that already has the name', () => {
   expect(stepsFor({ ...ready, nodes: [dead, successor] })).toEqual(['snapshot', 'remove member', 'join']);
 });
 
-it.each<[string, Partial<MemberView>]>([
+it.each<[string, Partial<EtcdMemberView>]>([
   ['responds: shut it down or reset it first', {}],
   ['responds, and is a healthy member of etcd', { standing: 'healthy' }],
   ['has joined etcd, and does not vote yet', { standing: 'healthy', role: 'learner' }],
@@ -95,7 +95,7 @@ it('the member of its successor is not its own, also under the same name', () =>
   };
   const { facts, ...node } = homelabNode('m1mac');
   const announced = { hostname: 'm1mac', role: 'controlplane', addresses: ['192.168.1.103'] } as const;
-  const silent = { ...node, announced, facts: { ...facts, etcdMemberId: loading, etcdStatus: loading } };
+  const silent = { ...node, announced, facts: { ...facts, etcdMemberId: loadingState, etcdStatus: loadingState } };
   expect(findEtcdMemberId(silent, [successor])).toBeNull();
   expect(findEtcdMemberId({ ...silent, announced: { ...announced, addresses: [] } }, [successor])).toBe('a4');
 });

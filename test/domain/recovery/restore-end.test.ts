@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { endLines } from '../../../source/domain/recovery/restore-end.ts';
-import type { RestoreEnd, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
+import { restoreOutcomeLines } from '../../../source/domain/recovery/restore-end.ts';
+import type { RestoreObservation, RestoreOutcome } from '../../../source/domain/recovery/restore-state.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const planes = [homelabNode('intel')];
 const sight = { nodes: homelabNodes, orders: { wipes: new Map() }, now: 0 } as unknown as RestoreObservation;
 
-it.each<[RestoreEnd, string, string]>([
+it.each<[RestoreOutcome, string, string]>([
   [{ kind: 'has quorum' }, 'press P', 'talos-tui replace NODE'],
   [{ kind: 'unreachable' }, 'press r', 'run this again'],
   [{ kind: 'leaderless', planes }, 'press r', 'run this again'],
@@ -15,19 +15,21 @@ it.each<[RestoreEnd, string, string]>([
   [{ kind: 'quorum returned', planes, missing: planes }, 'e in the node list', 'talos-tui etcd'],
   [{ kind: 'finished', planes }, 'press P', 'talos-tui replace intel'],
 ])('names a key on the screen, and a command in a shell: %#', (end, key, command) => {
-  const [screen, shell] = (['screen', 'shell'] as const).map((place) => JSON.stringify(endLines(sight, end, place)));
+  const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
+    JSON.stringify(restoreOutcomeLines(sight, end, place)),
+  );
   expect(screen).toContain(key);
   expect(screen).not.toMatch(/talos-tui|run this/);
   expect(shell).toContain(command);
 });
 
-it.each<RestoreEnd>([
+it.each<RestoreOutcome>([
   { kind: 'has quorum' },
   { kind: 'unreachable' },
   { kind: 'leaderless', planes },
   { kind: 'finished', planes: [] },
 ])('speaks of other control planes only if there are some: $kind', (end) => {
   const others = /is dead|one of them|The others|all control planes/;
-  expect(JSON.stringify(endLines(sight, end))).toMatch(others);
-  expect(JSON.stringify(endLines({ ...sight, nodes: planes }, end))).not.toMatch(others);
+  expect(JSON.stringify(restoreOutcomeLines(sight, end))).toMatch(others);
+  expect(JSON.stringify(restoreOutcomeLines({ ...sight, nodes: planes }, end))).not.toMatch(others);
 });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { nextRestore, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
+import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import {
-  isRestoreEnd,
-  type RestoreMemory,
+  createRestoreProgress,
+  isRestoreOutcome,
+  type RestoreProgress,
   type RestoreStep,
-  startMemory,
   withAnswer,
 } from '../../../source/domain/recovery/restore-state.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -139,7 +139,7 @@ function heardIn(step: RestoreStep): readonly string[] {
   return ['plane' in step ? `${step.kind} ${step.plane.address}` : step.kind];
 }
 
-function remembered(memory: RestoreMemory, step: RestoreStep): RestoreMemory {
+function remembered(memory: RestoreProgress, step: RestoreStep): RestoreProgress {
   switch (step.kind) {
     case 'give up':
     case 'accept':
@@ -172,7 +172,7 @@ function afterStep(one: Machine, address: string, step: RestoreStep, all: readon
 /** Plays a restore in which the user agrees to everything. @returns the kinds of its steps */
 function play(world: World): readonly string[] {
   let all = world.start as readonly Machine[];
-  let memory = startMemory();
+  let memory = createRestoreProgress();
   let restore: { address: string; at: number } | null = null;
   const wipes = new Map<string, number>();
   const heard: Heard = new Set();
@@ -188,15 +188,16 @@ function play(world: World): readonly string[] {
     const newestSaved = heard.has('newer data') ? { file: 'saved.db', revision: 200, at: now } : null;
     const sight = sightOf(all, { now, snapshot, newestSaved, orders: { restore, wipes, removed: [] } });
     memory = updateRestoreProgress(memory, sight);
-    const step = nextRestore(sight, memory);
+    const step = nextRestoreStep(sight, memory);
     kinds.push(step.kind);
     expect(objections(step, all, heard, world), kinds.join(', ')).toEqual([]);
-    if (isRestoreEnd(step)) break;
+    if (isRestoreOutcome(step)) break;
     for (const one of heardIn(step)) heard.add(one);
     if (step.kind === 'wipe') wipes.set(step.plane.address, now);
     if (step.kind === 'recover') restore = { address: step.plane.address, at: now };
     memory = remembered(memory, step);
-    if (event === 'kill') memory = startMemory({ lost: memory.lost, accepted: memory.accepted, choice: memory.choice });
+    if (event === 'kill')
+      memory = createRestoreProgress({ lost: memory.lost, accepted: memory.accepted, choice: memory.choice });
     all = all.map((one, index, before) =>
       afterEvent(afterStep(one, addressOf(index), step, before), index === target ? event : ''),
     );

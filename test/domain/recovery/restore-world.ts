@@ -1,7 +1,7 @@
 import type { VolumeStatus } from '../../../source/domain/disks.ts';
-import { loading } from '../../../source/domain/loaded.ts';
-import type { NodeRecord, Service } from '../../../source/domain/node.ts';
-import type { PlaneDetails, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
+import type { ControlPlaneDetails, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/nodes.ts';
 
 /** What `talosctl service` shows. The messages are those of Talos 1.13 (system/service_runner.go, system/services/etcd.go). */
@@ -32,7 +32,7 @@ export interface Plane {
   readonly isCorrupt?: boolean;
   /** It reports the alarm CORRUPT without a member. */
   readonly seesCorruption?: boolean;
-  readonly configuration?: PlaneDetails['configuration'];
+  readonly configuration?: ControlPlaneDetails['configuration'];
   readonly isInit?: boolean;
   readonly isContainer?: boolean;
   readonly isClockOff?: boolean;
@@ -46,7 +46,7 @@ const idOf = (number: number): string => String(number).padStart(16, '0');
 
 function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord {
   const [state, message] = services[plane.etcd];
-  const service: Service = { id: 'etcd', state, message, health: 'Fail', changedAt: readAt - 3_600_000 };
+  const service: TalosService = { id: 'etcd', state, message, health: 'Fail', changedAt: readAt - 3_600_000 };
   const status = {
     ...etcdStatusOf('ryzen'),
     memberId: idOf(index + 1),
@@ -62,7 +62,7 @@ function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord 
     hostname: name,
     kubernetes: { name, ready: false, cordoned: false },
     services: [service],
-    etcdStatus: plane.etcd === 'runs' ? status : loading,
+    etcdStatus: plane.etcd === 'runs' ? status : loadingState,
     machineStatus: { stage: 'running', ready: false, unmetConditions, bootMarker: null },
     version: {
       talosVersion: 'v1.14.0',
@@ -73,7 +73,13 @@ function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord 
   return makeNode(addressOf(index), facts, plane.isOff ? { contact: failingContact(2) } : {});
 }
 
-function detailsOf({ etcd, isInit = false, isUnread, partitions = [], configuration = loading }: Plane): PlaneDetails {
+function detailsOf({
+  etcd,
+  isInit = false,
+  isUnread,
+  partitions = [],
+  configuration = loadingState,
+}: Plane): ControlPlaneDetails {
   if (isUnread)
     return {
       isInit: null,
@@ -81,7 +87,7 @@ function detailsOf({ etcd, isInit = false, isUnread, partitions = [], configurat
       etcdImage: null,
       hasImage: null,
       crashLine: null,
-      configuration: loading,
+      configuration: loadingState,
     };
   return {
     isInit,

@@ -1,53 +1,63 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberView } from '../../../source/domain/etcd-members.ts';
+import type { EtcdMemberView } from '../../../source/domain/etcd-members.ts';
 import {
-  abandoned,
   chooseBackup,
   explainForeignSnapshot,
-  hasWholeCopy,
+  findNewerBackup,
+  hasUpToDateMember,
+  isUnattributedSnapshot,
+  listAbandonedSnapshots,
   listClusterBackups,
-  mayBeSnapshot,
-  newerBackup,
-  snapshotSources,
-  supersededSaves,
+  listSupersededSaves,
+  rankSnapshotSources,
 } from '../../../source/domain/recovery/snapshots.ts';
-import { backupName, occasionName, singleName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
+import {
+  buildBackupFileName,
+  buildOneOffFileName,
+  buildPreChangeFileName,
+  buildUnfinishedFileName,
+} from '../../../source/domain/snapshot-names.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const day = 24 * 60 * 60_000;
 const first = Date.UTC(2026, 11, 1, 2, 30, 5);
 const homelab = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
 const namesake = { ...homelab, key: '0000000000000000' };
-const nameOf = (days: number, revision: number, owner: Parameters<typeof backupName>[0] = homelab): string =>
-  backupName(owner, { at: first + days * day, revision }, false);
+const nameOf = (days: number, revision: number, owner: Parameters<typeof buildBackupFileName>[0] = homelab): string =>
+  buildBackupFileName(owner, { at: first + days * day, revision }, false);
 
 it('the snapshots of a cluster are those with its CA, and old ones with its name', () => {
   const own = [
     nameOf(0, 5, { ...homelab, key: null }),
     nameOf(1, 6, { ...homelab, name: 'x' }),
-    singleName(homelab, first + 2 * day),
+    buildOneOffFileName(homelab, first + 2 * day),
   ];
   const unknown = [nameOf(0, 5, { ...homelab, name: 'talos-default', key: null }), 'etcd.db', 'etcd-monday.db.age'];
-  const others = [nameOf(0, 5, namesake), 'secrets.yaml', 'etcd.db.1-a.decrypted', unfinishedName(homelab, first)];
+  const others = [
+    nameOf(0, 5, namesake),
+    'secrets.yaml',
+    'etcd.db.1-a.decrypted',
+    buildUnfinishedFileName(homelab, first),
+  ];
   const files = [...others, ...unknown, ...own.toReversed()];
   expect(listClusterBackups(files, homelab)).toMatchObject([
     { file: own[0], at: first, revision: 5, isProven: false },
     { file: own[1], revision: 6, isProven: true },
     { file: own[2], revision: 0, isProven: true },
   ]);
-  expect(files.filter((file) => mayBeSnapshot(file, homelab))).toEqual(unknown);
+  expect(files.filter((file) => isUnattributedSnapshot(file, homelab))).toEqual(unknown);
 });
 
 it('what a killed job has left is known after an hour', () => {
-  const name = unfinishedName(homelab, first);
+  const name = buildUnfinishedFileName(homelab, first);
   const files = [name, `${name}.unverified`, `${name}.unverified.part`, nameOf(0, 5), 'etcd.db.unverified'];
-  expect(abandoned(files, homelab, first + day)).toEqual(files.slice(0, 3));
-  expect(abandoned(files, homelab, first + 60_000)).toEqual([]);
-  expect(abandoned(files, namesake, first + day)).toEqual([]);
+  expect(listAbandonedSnapshots(files, homelab, first + day)).toEqual(files.slice(0, 3));
+  expect(listAbandonedSnapshots(files, homelab, first + 60_000)).toEqual([]);
+  expect(listAbandonedSnapshots(files, namesake, first + day)).toEqual([]);
 });
 
 describe('whom to ask', () => {
-  const member = (name: string, changes: Partial<MemberView> = {}): MemberView =>
+  const member = (name: string, changes: Partial<EtcdMemberView> = {}): EtcdMemberView =>
     ({
       key: name,
       address: name,
@@ -55,7 +65,7 @@ describe('whom to ask', () => {
       standing: 'healthy',
       silentSince: null,
       ...changes,
-    }) as MemberView;
+    }) as EtcdMemberView;
 
   it('healthy members, then those that may still have data, never a learner', () => {
     const members = [
@@ -66,23 +76,23 @@ describe('whom to ask', () => {
       member('d', { address: null }),
       member('e', { role: 'leader' }),
     ];
-    expect(snapshotSources(members, ['x'])).toEqual(['c', 'e', 'a', 'silent']);
+    expect(rankSnapshotSources(members, ['x'])).toEqual(['c', 'e', 'a', 'silent']);
   });
 
   it('does not wait for one that hangs, nor ask it or one that lags behind first', () => {
     const hanging = member('hanging', { id: '1', standing: 'reading', lag: null, status: null });
-    const known = { standing: 'not known', status: {} } as Partial<MemberView>;
+    const known = { standing: 'not known', status: {} } as Partial<EtcdMemberView>;
     const late = member('late', { ...known, id: '2', lag: 5000 });
     const good = member('good', { ...known, id: '3', lag: 0 });
-    expect(snapshotSources([hanging, late, good], [])).toEqual(['good', 'late', 'hanging']);
-    expect(hasWholeCopy([hanging, late, good])).toBe(true);
+    expect(rankSnapshotSources([hanging, late, good], [])).toEqual(['good', 'late', 'hanging']);
+    expect(hasUpToDateMember([hanging, late, good])).toBe(true);
     // The other two may have newer data.
-    expect(hasWholeCopy([hanging, { ...late, lag: null }, good])).toBe(false);
-    expect(hasWholeCopy([])).toBe(false);
+    expect(hasUpToDateMember([hanging, { ...late, lag: null }, good])).toBe(false);
+    expect(hasUpToDateMember([])).toBe(false);
   });
 
   it('those of the talosconfig, if its role may not read the members', () => {
-    expect(snapshotSources([], ['x', 'y'])).toEqual(['x', 'y']);
+    expect(rankSnapshotSources([], ['x', 'y'])).toEqual(['x', 'y']);
   });
 });
 
@@ -122,11 +132,11 @@ describe('the snapshot to restore', () => {
 
   it('may lack what a control plane had before it was wiped', () => {
     const wipedAt = first + 2 * day + 60_000;
-    expect(newerBackup(of(5, 7, 9), 8, wipedAt)?.revision).toBe(9);
-    expect(newerBackup(of(5, 7, 9), 9, wipedAt)).toBeNull();
-    expect(newerBackup(of(5, 7, 9), null, wipedAt)?.revision).toBe(9);
+    expect(findNewerBackup(of(5, 7, 9), 8, wipedAt)?.revision).toBe(9);
+    expect(findNewerBackup(of(5, 7, 9), 9, wipedAt)).toBeNull();
+    expect(findNewerBackup(of(5, 7, 9), null, wipedAt)?.revision).toBe(9);
     // From another time.
-    expect(newerBackup(of(90, 7, 9), 9, wipedAt)).toBeNull();
+    expect(findNewerBackup(of(90, 7, 9), 9, wipedAt)).toBeNull();
   });
 });
 
@@ -142,9 +152,9 @@ it('a snapshot without any node of this cluster is probably of another one', () 
 });
 
 describe('what earlier restores have saved', () => {
-  const saved = (days: number, revision: number, owner: Parameters<typeof backupName>[0] = homelab): string =>
-    occasionName(owner, { at: first + days * day, revision }, 'wipe');
-  const superseded = (...files: string[]) => supersededSaves(listClusterBackups(files, homelab), first + 100 * day);
+  const saved = (days: number, revision: number, owner: Parameters<typeof buildBackupFileName>[0] = homelab): string =>
+    buildPreChangeFileName(owner, { at: first + days * day, revision }, 'wipe');
+  const superseded = (...files: string[]) => listSupersededSaves(listClusterBackups(files, homelab), first + 100 * day);
 
   it('is deleted, except for the files of the last restore', () => {
     expect(superseded(saved(0, 6), saved(0.1, 5), saved(50, 9), saved(50.5, 8))).toEqual([saved(0, 6), saved(0.1, 5)]);
@@ -158,7 +168,7 @@ describe('what earlier restores have saved', () => {
     ['is of another cluster', saved(0, 5, namesake)],
     ['is not proven to be of this cluster', saved(0, 5, { ...homelab, key: null })],
     ['was saved by a user', nameOf(0, 5)],
-    ['was saved by replace', occasionName(homelab, { at: first, revision: 5 }, 'replace')],
+    ['was saved by replace', buildPreChangeFileName(homelab, { at: first, revision: 5 }, 'replace')],
     ['is dated in the future', saved(900, 10)],
   ])('stays if it %s', (_, file) => {
     expect(superseded(file, saved(50, 9))).toEqual([]);

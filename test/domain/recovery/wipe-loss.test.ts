@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { VolumeStatus } from '../../../source/domain/disks.ts';
-import { lossWarnings, lostWithEphemeral } from '../../../source/domain/recovery/wipe-loss.ts';
+import { describeWipeLosses, listFoldersLostInWipe } from '../../../source/domain/recovery/wipe-loss.ts';
 import { type Plane, sightOf } from './restore-world.ts';
 
 it('names what else a wipe deletes, without the volumes that have a partition of their own', () => {
@@ -17,7 +17,7 @@ it('names what else a wipe deletes, without the volumes that have a partition of
   }).map(([name, bytes]) => ({ name, bytes }));
   const volume = (name: string, type: string) => ({ name, type }) as VolumeStatus;
   const volumes = [volume('u-apart', 'partition'), volume('u-inside', 'directory')];
-  expect(lostWithEphemeral({ folders, mayBeIncomplete: false }, volumes)).toEqual([
+  expect(listFoldersLostInWipe({ folders, mayBeIncomplete: false }, volumes)).toEqual([
     '/var/local (4.0 GB)',
     '/var/lib/longhorn (3.0 GB)',
     '/var/mnt/inside (2.0 MB)',
@@ -33,7 +33,7 @@ function warnings(rest: Partial<Plane>): readonly string[] {
     ['10.0.0.1', ['/var/lib/longhorn (80 GB)']],
     ['10.0.0.2', null],
   ]);
-  return lossWarnings(sight, { measured }, sight.nodes);
+  return describeWipeLosses(sight, { measured }, sight.nodes);
 }
 
 it('names what is lost on every control plane, and the image that must be pulled again', () => {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { kubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
+import { builtInKubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
 import {
-  behindText,
-  clusterBehind,
-  kubernetesBehind,
-  listDateText,
-  talosBehind,
+  describeReleaseListDate,
+  describeVersionLag,
+  getKubernetesVersionLag,
+  getTalosVersionLag,
+  listClusterVersionLags,
 } from '../../../source/domain/releases/behind.ts';
-import { buildReleaseNotice, isDue } from '../../../source/domain/releases/notices.ts';
+import { buildReleaseNotice, shouldShowNotice } from '../../../source/domain/releases/notices.ts';
 import { extendReleases, type ReleaseTable } from '../../../source/domain/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
@@ -36,16 +36,16 @@ it.each([
   ['v1.2.0', 'Talos v1.2.0 has no known newer patch; 1.2 is no longer supported', true],
   ['v1.14.0-rc.1', 'Talos v1.14.0-rc.1 has no known newer patch', false],
 ])('says how far Talos %s is behind', (version, text, is) => {
-  const behind = talosBehind(version, table, now);
-  expect(behind && [behindText(behind), isDue(buildReleaseNotice(behind, []))]).toEqual([text, is]);
+  const behind = getTalosVersionLag(version, table, now);
+  expect(behind && [describeVersionLag(behind), shouldShowNotice(buildReleaseNotice(behind, []))]).toEqual([text, is]);
 });
 
 it('gives an exact number only from a recent list', () => {
   const listed = { ...table, source: 'factory.lan' };
   const found = [table, listed, { ...listed, date: '2026-08-25' }].flatMap(
-    (one) => talosBehind('v1.13.8', one, now) ?? [],
+    (one) => getTalosVersionLag('v1.13.8', one, now) ?? [],
   );
-  expect(found.map((one) => [one.isAtLeast, listDateText(one)])).toEqual([
+  expect(found.map((one) => [one.isAtLeast, describeReleaseListDate(one)])).toEqual([
     [true, 'built-in list of 2026-08-31'],
     [false, 'list of 2026-08-31 from factory.lan'],
     [true, 'list of 2026-08-25 from factory.lan'],
@@ -54,8 +54,8 @@ it('gives an exact number only from a recent list', () => {
 
 it('does not count a withdrawn release as newer', () => {
   const next = extendReleases(table, [{ minor: '1.14', latest: 'v1.14.0' }]);
-  expect(talosBehind('v1.13.9', next, now)?.isUnsupported).toBe(true);
-  expect(talosBehind('v1.13.8', { ...next, withdrawn: ['v1.13.9', 'v1.14.0'] }, now)).toMatchObject({
+  expect(getTalosVersionLag('v1.13.9', next, now)?.isUnsupported).toBe(true);
+  expect(getTalosVersionLag('v1.13.8', { ...next, withdrawn: ['v1.13.9', 'v1.14.0'] }, now)).toMatchObject({
     ...{ patches: 0, latest: 'v1.13.8', newest: 'v1.13.8', isUnsupported: false },
   });
 });
@@ -68,11 +68,11 @@ it.each([
   ['v1.20.0', 0, true],
   ['v1.40.0', 0, false],
 ])('says how far Kubernetes %s is behind', (version, patches, isUnsupported) => {
-  expect(kubernetesBehind(version, table, now)).toMatchObject({ patches, isUnsupported });
+  expect(getKubernetesVersionLag(version, table, now)).toMatchObject({ patches, isUnsupported });
 });
 
 it('supports a Kubernetes minor up to its last day', () => {
-  const on = (day: string) => kubernetesBehind('v1.34.11', table, Date.parse(day))?.isUnsupported;
+  const on = (day: string) => getKubernetesVersionLag('v1.34.11', table, Date.parse(day))?.isUnsupported;
   expect([on('2026-10-27T23:00:00Z'), on('2026-10-28')]).toEqual([false, true]);
 });
 
@@ -81,11 +81,15 @@ it('has one entry for each version of a cluster, and none for what is unknown', 
     talos: ['v1.13.10', null, 'v1.13.2', 'v1.13.10', 'dev'],
     kubernetes: ['v1.34.1-slim', 'v1.34.1', null],
   };
-  expect(clusterBehind(running, table, now).map(({ version }) => version)).toEqual(['v1.13.2', 'v1.13.10', 'v1.34.1']);
+  expect(listClusterVersionLags(running, table, now).map(({ version }) => version)).toEqual([
+    'v1.13.2',
+    'v1.13.10',
+    'v1.34.1',
+  ]);
 });
 
 it('has a built-in patch of the right minor for every Kubernetes minor', () => {
-  for (const [index, { minor, latest }] of kubernetesReleases.releases.entries()) {
+  for (const [index, { minor, latest }] of builtInKubernetesReleases.releases.entries()) {
     expect(minor).toBe(`1.${24 + index}`);
     expect(latest.startsWith(`v${minor}.`)).toBe(true);
   }

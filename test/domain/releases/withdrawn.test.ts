@@ -1,25 +1,25 @@
 import { expect, it } from 'vitest';
-import { type ReleaseTable, typedVersion } from '../../../source/domain/releases.ts';
-import { computePath } from '../../../source/domain/upgrade/path.ts';
-import { defaultTarget, targetsFor } from '../../../source/domain/upgrade/targets.ts';
-import { stagesTo } from '../../../source/domain/upgrade-k8s/path.ts';
+import { parseVersionInput, type ReleaseTable } from '../../../source/domain/releases.ts';
+import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
+import { chooseDefaultTarget, suggestTargets } from '../../../source/domain/upgrade/targets.ts';
+import { planUpgradeStages } from '../../../source/domain/upgrade-k8s/path.ts';
 import { releases as known } from '../../helpers/releases.ts';
 
 const releases: ReleaseTable = { ...known, withdrawn: ['v1.12.11', 'v1.13.8', 'v1.13.9'] };
 const pathTo = (from: string, target: string) =>
-  computePath({ talosVersions: [from], kubernetesVersions: ['v1.34.1'], target, releases });
+  computeUpgradePath({ talosVersions: [from], kubernetesVersions: ['v1.34.1'], target, releases });
 
 it('proposes the last good patch as a target, and on every path', () => {
-  expect(targetsFor(['v1.12.1'], releases).map(({ version }) => version)).toEqual(['v1.12.10', 'v1.13.7']);
-  expect(typedVersion('1.13', releases)).toEqual({ version: 'v1.13.7' });
+  expect(suggestTargets(['v1.12.1'], releases).map(({ version }) => version)).toEqual(['v1.12.10', 'v1.13.7']);
+  expect(parseVersionInput('1.13', releases)).toEqual({ version: 'v1.13.7' });
   expect(pathTo('v1.11.6', 'v1.13.7').steps.map(({ to }) => to)).toEqual(['v1.12.10', 'v1.13.7']);
-  const stages = stagesTo('v1.36.3', { talos: ['v1.12.1'], kubernetes: ['v1.35.4'] }, releases);
+  const stages = planUpgradeStages('v1.36.3', { talos: ['v1.12.1'], kubernetes: ['v1.35.4'] }, releases);
   expect(stages.map(({ to }) => to)).toEqual(['v1.13.7', 'v1.36.3']);
 });
 
 it('does not spread a withdrawn release that some nodes run', () => {
-  expect(defaultTarget(['v1.13.7', 'v1.13.9'], releases)?.version).toBe('v1.13.7');
-  expect(defaultTarget(['v1.13.8', 'v1.13.9'], releases)?.version).toBe('v1.13.8');
+  expect(chooseDefaultTarget(['v1.13.7', 'v1.13.9'], releases)?.version).toBe('v1.13.7');
+  expect(chooseDefaultTarget(['v1.13.8', 'v1.13.9'], releases)?.version).toBe('v1.13.8');
 });
 
 it('warns about one that was asked for', () => {

@@ -1,5 +1,10 @@
-import type { Method } from '../../../source/domain/apply/change.ts';
-import type { Before, Observation, Replacement, RunPlan } from '../../../source/domain/run/types.ts';
+import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
+import type {
+  ConfigReplacement,
+  NodeBeforeStep,
+  RunNodeObservation,
+  RunPlan,
+} from '../../../source/domain/run/types.ts';
 import { powerPlan } from './power-lab.ts';
 import { before, rolledBack, unchanged } from './run-lab.ts';
 
@@ -8,17 +13,17 @@ export const apply = { kind: 'apply', source: 'folder', trial: 120, kubernetes: 
 /** Three nodes get a configuration each. */
 export const applyPlan = (patch: Partial<RunPlan> = {}): RunPlan => powerPlan(apply, patch);
 
-export const replacement = (method: Method): Replacement => ({ method, from: 'old', to: 'new' });
-export const beforeApply = (method: Method): Before => ({ ...before, configuration: replacement(method) });
+export const replacement = (method: ApplyMethod): ConfigReplacement => ({ method, from: 'old', to: 'new' });
+export const beforeApply = (method: ApplyMethod): NodeBeforeStep => ({ ...before, configuration: replacement(method) });
 
 /** A node that is well, with these configurations. */
-export const has = (active: string | null, disk: string | null): Observation => ({
+export const has = (active: string | null, disk: string | null): RunNodeObservation => ({
   ...unchanged,
   configuration: { active, disk },
 });
 
 /** The same after a reboot. */
-export const bootedWith = (active: string | null, disk: string | null): Observation => ({
+export const bootedWith = (active: string | null, disk: string | null): RunNodeObservation => ({
   ...rolledBack,
   configuration: { active, disk },
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advance } from '../../../source/domain/run/machine.ts';
+import { advanceRun } from '../../../source/domain/run/machine.ts';
 import { getTrialDeadline } from '../../../source/domain/run/trial.ts';
 import { beforeApply, has } from './apply-lab.ts';
 import type { Recorder } from './recorder.ts';
@@ -78,7 +78,7 @@ describe('a configuration that could not be kept, because talosctl never started
     run.confirm();
     const { step } = run.state();
     const event = { type: 'not started', reason: 'why', address, ticket: step?.ticket ?? -1 } as const;
-    const { state, effects } = advance(run.state(), event);
+    const { state, effects } = advanceRun(run.state(), event);
     expect(state).toMatchObject({ phase: 'failed', reasons: ['why'], step: { action: 'apply' } });
     expect(effects).toEqual([{ type: 'watch', address, ticket: state.step?.ticket }]);
     run.send(event);
@@ -109,7 +109,7 @@ describe('a talosctl that is gone without an exit code', () => {
     const run = applied('trial', null);
     const ticket = run.state().step?.ticket ?? -1;
     const event = { type: 'observed', observation: has('old', 'old'), address, ticket } as const;
-    expect(advance(run.state(), event).effects).toEqual([{ type: 'grace', address, ticket }]);
+    expect(advanceRun(run.state(), event).effects).toEqual([{ type: 'grace', address, ticket }]);
     run.send(event);
     run.send({ type: 'time is up', address, ticket });
     expect(run.state().phase).toBe('failed');
@@ -126,7 +126,7 @@ describe('a talosctl that is gone without an exit code', () => {
     const ticket = run.state().step?.ticket ?? -1;
     const observation = { ...has('old', 'new'), cordoned: true };
     const event = { type: 'observed', observation, address, ticket } as const;
-    expect(advance(run.state(), event).effects).toEqual([{ type: 'grace', address, ticket }]);
+    expect(advanceRun(run.state(), event).effects).toEqual([{ type: 'grace', address, ticket }]);
     run.send(event);
     run.send({ type: 'time is up', address, ticket });
     expect(run.state().phase).toBe('failed');

@@ -1,9 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Method } from '../../../source/domain/apply/change.ts';
+import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
-import type { Action, Before, Observation, RunEvent, RunState } from '../../../source/domain/run/types.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
+import type {
+  NodeBeforeStep,
+  RunAction,
+  RunEvent,
+  RunNodeObservation,
+  RunState,
+} from '../../../source/domain/run/types.ts';
 import { describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from './apply-lab.ts';
@@ -16,14 +22,14 @@ const asBefore = has('old', 'old');
 const configured = has('new', 'new');
 
 /** A worker alone. */
-function open(method: Method, patch: Partial<Before> = {}): Recorder {
+function open(method: ApplyMethod, patch: Partial<NodeBeforeStep> = {}): Recorder {
   const run = record(applyPlan({ nodes: applyPlan().nodes.filter(({ role }) => role === 'worker') }));
   run.check({ before: { ...beforeApply(method), ...patch } });
   return run;
 }
 
 /** Confirms what is asked; talosctl ends with this code, and the node is seen so. */
-function step(run: Recorder, code: number, now: Observation): void {
+function step(run: Recorder, code: number, now: RunNodeObservation): void {
   run.confirm();
   run.started();
   run.end(exit(code), 'not known');
@@ -36,10 +42,10 @@ const trialOver = (run: Recorder): void => {
 };
 
 /** What was started, by the commands that were confirmed. */
-function started(run: Recorder): readonly Action[] {
+function started(run: Recorder): readonly RunAction[] {
   const events = run.entries().map(({ event }) => event);
   return events.flatMap((event, at) => {
-    const { state, effects } = advance(replayRun(run.state().plan, events.slice(0, at)), event);
+    const { state, effects } = advanceRun(replayRun(run.state().plan, events.slice(0, at)), event);
     return effects.some(({ type }) => type === 'start') ? [state.step?.action ?? 'apply'] : [];
   });
 }
@@ -159,7 +165,7 @@ describe('a staged configuration', () => {
     run.end(exit(0), 'not known');
     const about = { address: '10.0.0.4', ticket: run.state().step?.ticket ?? -1 };
     const observation = bootedWith('new', 'new');
-    const { effects } = advance(run.state(), { type: 'observed', ...about, observation });
+    const { effects } = advanceRun(run.state(), { type: 'observed', ...about, observation });
     expect(effects).toEqual([{ type: 'cordon', ...about }]);
   });
 });
@@ -197,7 +203,7 @@ it.each(['trial', 'staged'] as const)('killed and resumed at any moment, nothing
   const events = run.entries().map(({ event }) => event);
   for (const at of events.keys()) {
     const state = replayRun(run.state().plan, events.slice(0, at));
-    const { state: resumed, effects } = advance(state, { type: 'resumed' });
+    const { state: resumed, effects } = advanceRun(state, { type: 'resumed' });
     const types = effects.map(({ type }) => type);
     expect(types, `${at}`).not.toContain('start');
     expect(types.length, `${at}`).toBeGreaterThan(0);
@@ -237,7 +243,7 @@ function hold(claim: boolean, rule: string): void {
 }
 
 /** What holds after each event, whatever happens. */
-function holdAll(previous: RunState, event: RunEvent, { state, effects }: ReturnType<typeof advance>): void {
+function holdAll(previous: RunState, event: RunEvent, { state, effects }: ReturnType<typeof advanceRun>): void {
   const starts = effects.filter(({ type }) => type === 'start');
   hold(starts.length <= 1, 'one start at a time');
   if (starts.length > 0) {
@@ -259,11 +265,11 @@ it('no order of events leaves a node without a name for its state, or starts wha
   const reached = new Set<string>();
   const plan = applyPlan();
   const property = fc.property(draws, (sequence) => {
-    let { state } = begin(plan);
+    let { state } = initRunState(plan);
     const past: RunEvent[] = [];
     for (const draw of sequence) {
       const event = applyEvent(draw, state, past);
-      const next = advance(state, event);
+      const next = advanceRun(state, event);
       holdAll(state, event, next);
       for (const { type } of next.effects) if (type === 'start') reached.add(`start ${next.state.step?.action}`);
       past.push(event);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
-import type { Choice, Condition, RunPlan } from '../../../source/domain/run/types.ts';
+import type { NodeCondition, RunPlan, RunUserChoice } from '../../../source/domain/run/types.ts';
 import {
   type Drive,
   drive,
@@ -21,8 +21,8 @@ interface Row {
   readonly title: string;
   readonly steps: (run: Drive) => void;
   readonly plan?: Partial<RunPlan>;
-  readonly condition: Condition;
-  readonly choices: readonly Choice[];
+  readonly condition: NodeCondition;
+  readonly choices: readonly RunUserChoice[];
 }
 
 const sickAfter = (run: Drive) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type ClusterObservation, listDisturbances, observeCluster } from '../../../source/domain/run/disturbances.ts';
 import { denied, type FactOverrides, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -52,7 +52,7 @@ describe('disturbancesOf', () => {
 
   it.each([
     ['one failed try', nodes.map((node) => ({ ...node, contact: failingContact(1) }))],
-    ['what is not read', withFacts(1, { machineStatus: loading, kubernetes: loading })],
+    ['what is not read', withFacts(1, { machineStatus: loadingState, kubernetes: loadingState })],
     ['what may not be read', withFacts(1, { machineStatus: denied, kubernetes: denied })],
     ['a node that Kubernetes does not know', withFacts(1, { kubernetes: null })],
     ['a node that is new', [...nodes, makeNode('10.0.9.9', { hostname: 'new', ...status('booting') })]],

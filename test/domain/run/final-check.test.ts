@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import {
   buildProblemBaseline,
-  type FinalRound,
-  newProblems,
-  nextFinalRound,
+  describeNewProblems,
+  type FinalCheckRound,
+  nextFinalCheckRound,
 } from '../../../source/domain/run/final-check.ts';
-import { begin } from '../../../source/domain/run/machine.ts';
-import { overridesIn } from '../../../source/domain/run/overrides.ts';
-import { areOverridesOver } from '../../../source/domain/run/recheck.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
+import { getActiveOverrides } from '../../../source/domain/run/overrides.ts';
+import { flagObsoleteOverrides } from '../../../source/domain/run/recheck.ts';
 import { findBlockersAfterDrain } from '../../../source/domain/run/storage-wait.ts';
-import { hasSucceeded, isComplete } from '../../../source/domain/run/turn.ts';
-import type { Damage } from '../../../source/domain/storage/types.ts';
+import { hasRunSucceeded, isRunComplete } from '../../../source/domain/run/turn.ts';
+import type { DataDamage } from '../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { acceptedWith, degraded, vault } from '../../state/run/storage-world.ts';
@@ -19,7 +19,7 @@ import { planFrom } from './recheck-lab.ts';
 import { drive, exit, foundAt, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
 
 const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });
-const faulted: Damage = { ...degraded('photos'), gravity: 'unavailable' };
+const faulted: DataDamage = { ...degraded('photos'), gravity: 'unavailable' };
 
 function afterLastNode() {
   const run = working(({ end, see }) => {
@@ -39,7 +39,7 @@ describe('after the last node', () => {
     const run = afterLastNode();
     expect(run.effects()).toMatchObject([{ type: 'final check' }]);
     run.find(problems, true);
-    expect([isComplete(run.state()), hasSucceeded(run.state())]).toEqual([true, isSuccess]);
+    expect([isRunComplete(run.state()), hasRunSucceeded(run.state())]).toEqual([true, isSuccess]);
   });
 
   it('a user who stops waiting gets no success, and a restart checks again', () => {
@@ -48,15 +48,15 @@ describe('after the last node', () => {
     expect(run.send({ type: 'resumed' }).effects).toMatchObject([{ type: 'final check' }]);
     expect(listAvailableChoices(run.state())).toEqual(['stop waiting', 'abort']);
     run.choose('stop waiting');
-    expect([run.state().phase, hasSucceeded(run.state())]).toEqual(['ended', false]);
+    expect([run.state().phase, hasRunSucceeded(run.state())]).toEqual(['ended', false]);
   });
 
   /** How many seconds the check waits if each round has this damage. */
-  function secondsWith(damage: (round: number) => Damage): number {
-    let last: FinalRound | null = null;
+  function secondsWith(damage: (round: number) => DataDamage): number {
+    let last: FinalCheckRound | null = null;
     for (let round = 0; ; round += 1) {
       const storage = { readings: [vault({ damages: [damage(round)] })], node: 'm1mac' };
-      last = nextFinalRound(afterLastNode().state(), { failures: [], storage, pauseMs: 5000 }, last);
+      last = nextFinalCheckRound(afterLastNode().state(), { failures: [], storage, pauseMs: 5000 }, last);
       if (last.isFinal) return round * 5;
     }
   }
@@ -72,8 +72,11 @@ describe('after the last node', () => {
       makeInput({
         nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
       });
-    const { state } = begin({ ...plan, baseline: buildProblemBaseline(silent(1)) });
-    expect([newProblems(state, silent(1)), newProblems(state, silent(2))]).toEqual([[], ['w-1 is not responding']]);
+    const { state } = initRunState({ ...plan, baseline: buildProblemBaseline(silent(1)) });
+    expect([describeNewProblems(state, silent(1)), describeNewProblems(state, silent(2))]).toEqual([
+      [],
+      ['w-1 is not responding'],
+    ]);
   });
 });
 
@@ -87,7 +90,7 @@ describe('an override', () => {
 
   it('is over once a check no longer finds its blocker', () => {
     const planned = planFrom({ nodes });
-    const { state } = begin({ ...planned, choices: { ...planned.choices, overrides: [override] } });
+    const { state } = initRunState({ ...planned, choices: { ...planned.choices, overrides: [override] } });
     const isOverWith = (...states: readonly ('serving' | 'down')[]) => {
       const input = makeInput({ nodes });
       const servers = states.map((one, at) => ({
@@ -97,7 +100,7 @@ describe('an override', () => {
         reason: '',
       }));
       const cluster = { ...input.survey.cluster, apiServers: ok(servers) };
-      return areOverridesOver(state, { ...input, survey: { ...input.survey, cluster } });
+      return flagObsoleteOverrides(state, { ...input, survey: { ...input.survey, cluster } });
     };
     expect([isOverWith('down', 'serving', 'down'), isOverWith('serving', 'serving', 'down')]).toEqual([
       [false],
@@ -117,17 +120,21 @@ describe('an override', () => {
       found: foundAt(address),
       endedOverrides: [override],
     });
-    expect(overridesIn(run.state().plan)).toEqual([]);
+    expect(getActiveOverrides(run.state().plan)).toEqual([]);
   });
 });
 
 describe('after the drain', () => {
-  const lostOn = (...nodes: readonly string[]): Damage => ({
+  const lostOn = (...nodes: readonly string[]): DataDamage => ({
     ...degraded('photos', nodes.length),
     lostCopyNodes: nodes,
   });
 
-  function counts(damage: Damage, accepted: readonly Damage[] = [], onlyCopies: readonly string[] = []): boolean {
+  function counts(
+    damage: DataDamage,
+    accepted: readonly DataDamage[] = [],
+    onlyCopies: readonly string[] = [],
+  ): boolean {
     const run = drive({ ...plan, ...acceptedWith(vault({ damages: accepted })) });
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     run.send({ type: 'storage whole', ticket: run.state().ticket });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Service } from '../../../source/domain/node.ts';
+import type { TalosService } from '../../../source/domain/node.ts';
 import { buildObservation } from '../../../source/domain/run/health.ts';
 
-const service = (id: string, state: string, health: Service['health'] = '?'): Service => ({
+const service = (id: string, state: string, health: TalosService['health'] = '?'): TalosService => ({
   id,
   state,
   health,

@@ -3,7 +3,7 @@ import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { getAutoConfirmation, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
-import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
 import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
@@ -220,7 +220,7 @@ describe('a step that the user has stopped waiting for', () => {
     };
     const times = { startedAt: 0, endedAt: 0, entries: run.entries() };
     const alsoLeft = ['Downgrade it.'];
-    const markdown = reportMarkdown(
+    const markdown = formatReportMarkdown(
       buildRunReport({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft }),
       alsoLeft,
     );

@@ -1,8 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
-import type { Advance, Before, Observation, RunEvent, RunPlan, RunState } from '../../../source/domain/run/types.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
+import type {
+  NodeBeforeStep,
+  RunEvent,
+  RunNodeObservation,
+  RunPlan,
+  RunState,
+  RunTransition,
+} from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
 import { newVersion, nodesOfLab, runPlan } from './run-lab.ts';
@@ -26,13 +33,13 @@ interface Onlooker {
 interface Move {
   readonly previous: RunState;
   readonly event: RunEvent;
-  readonly now: Advance;
+  readonly now: RunTransition;
   readonly seen: Onlooker;
 }
 
 const nodeAt = ({ plan, at }: RunState) => plan.nodes[at];
 const count = <Key>(counts: Map<Key, number>, key: Key) => counts.get(key) ?? 0;
-const starts = ({ effects }: Advance) => effects.flatMap((effect) => (effect.type === 'start' ? [effect] : []));
+const starts = ({ effects }: RunTransition) => effects.flatMap((effect) => (effect.type === 'start' ? [effect] : []));
 
 function note({ previous, event, now, seen }: Move): void {
   if (event.type === 'disturbed' || event.type === 'paused') seen.lastCheck = null;
@@ -109,13 +116,13 @@ function holdNodes({ previous, event, now, seen }: Move): void {
 }
 
 /** It is another boot, and the cordon is the one of before. */
-function hasChanged(was: Before, now: Observation): boolean {
+function hasChanged(was: NodeBeforeStep, now: RunNodeObservation): boolean {
   const isOtherBoot =
     now.bootId === null ? now.bootMarker !== was.bootMarker || now.version !== was.version : now.bootId !== was.bootId;
   return isOtherBoot && (was.cordoned === null || now.cordoned === was.cordoned);
 }
 
-function isAsPlanned(now: Observation, { nodes }: RunPlan, index: number): boolean {
+function isAsPlanned(now: RunNodeObservation, { nodes }: RunPlan, index: number): boolean {
   const isWell = now.stage === 'running' && now.ready === true && now.servicesDown?.length === 0;
   const isMember = nodes[index]?.role === 'worker' || now.member === 'healthy';
   const isImage = now.schematic === 'aaaa' && now.extensions?.includes('amd-ucode') === true;
@@ -175,7 +182,7 @@ function holdRollback({ plan, nodes, at }: RunState): void {
 /** From every prefix: what may run is followed and watched, and nothing is started. */
 function holdResume({ now, seen }: Move): void {
   const { state } = now;
-  const resumed = advance(state, { type: 'resumed' });
+  const resumed = advanceRun(state, { type: 'resumed' });
   const allowed = ['prepare', 'gate', 'check', 'attach', 'watch', 'report'];
   hold(
     resumed.effects.every(({ type }) => allowed.includes(type)),
@@ -216,7 +223,7 @@ const rules = [holdStarts, holdFound, holdNodes, holdStill, holdFailure, holdRes
 
 type Tally = (what: string) => void;
 
-function tallyMove(now: Advance, tally: Tally): void {
+function tallyMove(now: RunTransition, tally: Tally): void {
   const { state } = now;
   tally(state.phase);
   for (const start of starts(now)) tally(`start ${start.action}`);
@@ -227,10 +234,10 @@ function tallyMove(now: Advance, tally: Tally): void {
 function follow(plan: RunPlan, sequence: readonly Draw[], tally: Tally): void {
   const seen: Onlooker = { running: new Map(), started: new Map(), confirmed: new Map(), lastCheck: null };
   const events: RunEvent[] = [];
-  let { state } = begin(plan);
+  let { state } = initRunState(plan);
   for (const draw of sequence) {
     const event = eventOf(draw, state, events);
-    const move: Move = { previous: state, event, now: advance(state, event), seen };
+    const move: Move = { previous: state, event, now: advanceRun(state, event), seen };
     note(move);
     for (const rule of rules) rule(move);
     events.push(event);

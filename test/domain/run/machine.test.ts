@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { RunEvent } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import {
@@ -33,7 +33,7 @@ function upgradeNode(run: Drive): void {
 describe('a run that goes well', () => {
   it('prepares, then checks, asks, starts and watches each node, with the gate between two', () => {
     const run = drive();
-    expect(begin(runPlan()).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
+    expect(initRunState(runPlan()).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     expect(run.effects()).toEqual([{ type: 'check', address: first, action: 'upgrade', ticket: 2 }]);
     run.toQuestion();
@@ -57,7 +57,7 @@ describe('a run that goes well', () => {
   });
 
   it('is over at once without nodes', () => {
-    expect(begin(runPlan({ nodes: [] }))).toMatchObject({
+    expect(initRunState(runPlan({ nodes: [] }))).toMatchObject({
       state: { phase: 'ended' },
       effects: [{ type: 'report' }],
     });
@@ -462,6 +462,6 @@ describe('resumed', () => {
     ];
     const state = replayRun(runPlan(), events);
     expect(state).toEqual(working().state());
-    expect(advance(state, { type: 'resumed' }).effects[0]).toMatchObject({ type: 'attach', ticket: 4 });
+    expect(advanceRun(state, { type: 'resumed' }).effects[0]).toMatchObject({ type: 'attach', ticket: 4 });
   });
 });

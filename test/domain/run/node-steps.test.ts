@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type NodeMilestoneTimes, nodeSteps } from '../../../source/domain/run/node-steps.ts';
-import type { FollowedCommand, ReportedProgress } from '../../../source/domain/run/progress.ts';
+import { buildNodeStepRows, type NodeMilestoneTimes } from '../../../source/domain/run/node-steps.ts';
+import type { CommandTraits, ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -26,11 +26,11 @@ function atWork(command: readonly string[] = drained): Recorder {
   return run;
 }
 
-const client: FollowedCommand = { action: 'upgrade', generation: 'client-driven', isDrained: true };
-const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDrained: false };
+const client: CommandTraits = { action: 'upgrade', generation: 'client-driven', isDrained: true };
+const legacy: CommandTraits = { action: 'upgrade', generation: 'legacy', isDrained: false };
 
 /** What a recorded upgrade tells up to the line with these words; the whole of it, and its end, without. */
-function recorded(version: string, scenario: string, command: FollowedCommand, until?: string): ReportedProgress {
+function recorded(version: string, scenario: string, command: CommandTraits, until?: string): ReportedProgress {
   const recording = readRecordings(version, scenario)
     .filter(({ argv }) => argv[0] === 'upgrade')
     .toSorted((a, b) => b.stderr.length - a.stderr.length)[0];
@@ -53,7 +53,7 @@ function shown(
   reported: ReportedProgress | null,
   seen: Partial<NodeMilestoneTimes> | null = null,
 ): string {
-  const rows = nodeSteps({
+  const rows = buildNodeStepRows({
     state,
     step: reported && followed(state, reported),
     milestones: seen && { ...nothingSeen, ...seen },
@@ -87,7 +87,7 @@ describe('the rows before anything is told', () => {
   });
 
   it('are none where nothing was started on the node', () => {
-    expect(nodeSteps({ state: record(runPlan()).state(), step: null, milestones: null })).toEqual([]);
+    expect(buildNodeStepRows({ state: record(runPlan()).state(), step: null, milestones: null })).toEqual([]);
   });
 
   it("leave out the uncordon by an old Talos where the cordon is an administrator's", () => {
@@ -111,7 +111,7 @@ describe('what talosctl tells', () => {
   it('of a step before is not shown', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-ok', client);
-    const rows = nodeSteps({ state: run.state(), step: { ticket: -7, told: reported }, milestones: null });
+    const rows = buildNodeStepRows({ state: run.state(), step: { ticket: -7, told: reported }, milestones: null });
     expect(rows.every(({ state }) => state === 'waiting')).toBe(true);
   });
 
@@ -127,7 +127,7 @@ describe('what talosctl tells', () => {
     const seen = { downAt: 5, bootedAt: 40, runningAt: 60, verifiedAt: 90 };
     const text = shown(run.state(), reported, seen);
     expect(text).toContain(`reboot done, down done, boot done, services done${uncordon}, verify done`);
-    const verify = nodeSteps({
+    const verify = buildNodeStepRows({
       state: run.state(),
       step: followed(run.state(), reported),
       milestones: { ...nothingSeen, ...seen },
@@ -152,7 +152,7 @@ describe('what talosctl tells', () => {
     run.end(exit(0), 'yes');
     run.see(rolledBack);
     expect(run.state().phase).toBe('failed');
-    const rows = nodeSteps({
+    const rows = buildNodeStepRows({
       state: run.state(),
       step: followed(run.state(), reported),
       milestones: { ...nothingSeen, bootedAt: 40 },
@@ -201,7 +201,7 @@ describe('our own watch', () => {
   it('has the times of what only it has seen', () => {
     const run = atWork(legacyCommand);
     run.see({ ...upgraded, ready: false });
-    const rows = nodeSteps({
+    const rows = buildNodeStepRows({
       state: run.state(),
       step: null,
       milestones: { ...nothingSeen, downAt: 10, bootedAt: 20, runningAt: 30 },
@@ -290,7 +290,7 @@ it('says of a machine that is away for good what is still missing', () => {
   run.end(exit(0), 'not known');
   run.see({ ...silent, member: 'healthy' });
   const milestones = { ...nothingSeen, downAt: 1000 };
-  const verify = () => nodeSteps({ state: run.state(), step: null, milestones }).at(-1);
+  const verify = () => buildNodeStepRows({ state: run.state(), step: null, milestones }).at(-1);
   expect(verify()).toMatchObject({
     name: 'verify',
     state: 'waiting',

@@ -1,5 +1,5 @@
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import type { RunNode, RunPlan } from '../../../source/domain/run/types.ts';
+import type { RunPlan, RunPlanNode } from '../../../source/domain/run/types.ts';
 import { nodesOfLab, runPlan } from './run-lab.ts';
 
 export const reboot: PowerTask = { kind: 'reboot', mode: 'default', drain: false };
@@ -16,7 +16,7 @@ export const reset: PowerTask = {
 };
 export const resetVar: PowerTask = { ...reset, reboot: true, labels: ['EPHEMERAL'] };
 
-const asBefore = (node: RunNode): RunNode => ({
+const asBefore = (node: RunPlanNode): RunPlanNode => ({
   ...node,
   toVersion: node.fromVersion,
   image: null,

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-words.ts';
-import { kinds } from '../../../source/domain/run/kinds.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
+import { stepDefinitionByKind } from '../../../source/domain/run/kinds.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
-import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
-import { taskAt } from '../../../source/domain/run/turn.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { getTaskAt } from '../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { describeRunNode, describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
@@ -23,7 +23,7 @@ function hold(claim: boolean, rule: string): void {
 }
 
 /** What holds after each event, whatever happens. */
-function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof advance>): void {
+function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof advanceRun>): void {
   const { state, effects } = now;
   const started = effects.filter(({ type }) => type === 'start');
   hold(started.length <= 1, 'one start at a time');
@@ -39,8 +39,8 @@ function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof adv
     hold(own.starts <= own.confirmations, 'no start without its confirmation');
     const was = previous.nodes[index]?.state;
     if (own.state !== 'done' || was === 'done') return;
-    const { kind } = taskAt(state.plan, index);
-    hold(own.condition === kinds[kind].wanted, 'done in the condition that was wanted');
+    const { kind } = getTaskAt(state.plan, index);
+    hold(own.condition === stepDefinitionByKind[kind].wanted, 'done in the condition that was wanted');
     hold(own.seen !== null, 'only by what was seen');
     const isAway = own.seen?.answers === false;
     hold(kind !== 'shutdown' || isAway, 'shut down is away');
@@ -51,11 +51,11 @@ function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof adv
 it('no order of events starts two at once, or one that was not confirmed', () => {
   fc.assert(
     fc.property(fc.constantFrom(...plans), draws, (plan, events) => {
-      let now = begin(plan);
+      let now = initRunState(plan);
       const past: RunEvent[] = [];
       for (const draw of events) {
         const event = eventOf(draw, now.state, past);
-        const next = advance(now.state, event);
+        const next = advanceRun(now.state, event);
         holdAll(now.state, event, next);
         past.push(event);
         now = next;
@@ -129,7 +129,7 @@ it.each([
   run.see(now);
   expect(run.state().nodes[0]).toMatchObject({
     state: 'done',
-    condition: kinds[run.state().plan.task.kind].wanted,
+    condition: stepDefinitionByKind[run.state().plan.task.kind].wanted,
   });
 });
 
@@ -138,9 +138,9 @@ describe('a reset', () => {
   const snapshot = { ...reset, snapshot: true } as PowerTask;
 
   it('takes a snapshot first, where a control plane is among the nodes and it is wanted', () => {
-    expect(begin(powerPlan(snapshot)).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
+    expect(initRunState(powerPlan(snapshot)).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
     const workers = powerPlan(snapshot).nodes.filter(({ role }) => role === 'worker');
-    expect(begin(powerPlan(snapshot, { nodes: workers })).effects[0]?.type).toBe('check');
+    expect(initRunState(powerPlan(snapshot, { nodes: workers })).effects[0]?.type).toBe('check');
   });
 
   it('of the last control plane wants the name of the cluster', () => {
@@ -188,8 +188,8 @@ describe('a reset', () => {
     });
     expect(report).toMatchObject({ task: 'reset', from: null, to: null });
     expect(report.left).toContain('the Node object stays');
-    expect(reportMarkdown(report)).toContain('# Reset of 3 nodes in homelab, ended early');
-    expect(reportMarkdown(report)).not.toContain('Image:');
+    expect(formatReportMarkdown(report)).toContain('# Reset of 3 nodes in homelab, ended early');
+    expect(formatReportMarkdown(report)).not.toContain('Image:');
   });
 
   it('reports nothing to be done about nodes that were not touched: their members live', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { nodeSteps } from '../../../source/domain/run/node-steps.ts';
+import { buildNodeStepRows } from '../../../source/domain/run/node-steps.ts';
 import { getCommandTraits, type ReportedProgress } from '../../../source/domain/run/progress.ts';
-import type { Observation } from '../../../source/domain/run/types.ts';
+import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { powerPlan, reboot, reset, shutdown } from './power-lab.ts';
@@ -37,11 +37,11 @@ function shown(run: Recorder, reported: ReportedProgress, isAway: boolean): stri
   const state = run.state();
   const downAt = isAway ? 1500 : null;
   const milestones = { address, downAt, bootedAt: null, runningAt: null, verifiedAt: null };
-  const rows = nodeSteps({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, milestones });
+  const rows = buildNodeStepRows({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, milestones });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
 
-const gone: Observation = { ...silent, member: 'gone' };
+const gone: RunNodeObservation = { ...silent, member: 'gone' };
 
 describe.each([
   ['v1.13.3', 'shutdown', shutdown, 'drain done, stop done'],

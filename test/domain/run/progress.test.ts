@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { upgradeCommand } from '../../../source/domain/preflight/planned-commands.ts';
+import { buildUpgradeArgs } from '../../../source/domain/preflight/planned-commands.ts';
 import {
-  type FollowedCommand,
+  type CommandTraits,
   getCommandTraits,
   inferInstalled,
-  isLostInDrain,
+  isInterruptedInDrain,
 } from '../../../source/domain/run/progress.ts';
-import type { Action, Installed, StepEnd } from '../../../source/domain/run/types.ts';
+import type { InstallStatus, RunAction, TalosctlExit } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 import { exit } from './run-lab.ts';
@@ -24,7 +24,7 @@ it.each([
   ['an older node', { ...base, nodeVersion: 'v1.12.4' }, byNode],
   ['a node that would wipe itself', { ...base, nodeVersion: 'v1.6.4' }, byNode],
 ])('follows an upgrade by %s', (_, input, followed) => {
-  expect(getCommandTraits('upgrade', upgradeCommand(input) ?? [])).toEqual(followed);
+  expect(getCommandTraits('upgrade', buildUpgradeArgs(input) ?? [])).toEqual(followed);
 });
 
 it('follows a rollback as the reboot that it is', () => {
@@ -33,12 +33,17 @@ it('follows a rollback as the reboot that it is', () => {
   expect(getCommandTraits('reboot', ['reboot', '--wait', '--timeout', '30m'])).toEqual(reboot);
 });
 
-const upgrade: FollowedCommand = { action: 'upgrade', generation: 'client-driven', isDrained: true };
-const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDrained: false };
-const reboot: FollowedCommand = { action: 'reboot', generation: 'legacy', isDrained: false };
-const unknown: StepEnd = { kind: 'unknown' };
+const upgrade: CommandTraits = { action: 'upgrade', generation: 'client-driven', isDrained: true };
+const legacy: CommandTraits = { action: 'upgrade', generation: 'legacy', isDrained: false };
+const reboot: CommandTraits = { action: 'reboot', generation: 'legacy', isDrained: false };
+const unknown: TalosctlExit = { kind: 'unknown' };
 
-function installedBy(command: FollowedCommand, output: string, end: StepEnd, action: Action = 'upgrade'): Installed {
+function installedBy(
+  command: CommandTraits,
+  output: string,
+  end: TalosctlExit,
+  action: RunAction = 'upgrade',
+): InstallStatus {
   const following = createUpgradeProgressParser(command, 0);
   following.push('stderr', output, 1);
   following.end(2);
@@ -46,7 +51,7 @@ function installedBy(command: FollowedCommand, output: string, end: StepEnd, act
 }
 
 /** Every recorded upgrade, with what it left on the disk. */
-const expected: Readonly<Record<string, Installed>> = {
+const expected: Readonly<Record<string, InstallStatus>> = {
   'v1.13.3/upgrade-drain-blocked': 'yes',
   'v1.13.3/upgrade-install-fails': 'no',
   'v1.13.3/upgrade-killed-in-drain': 'yes',
@@ -104,7 +109,7 @@ describe('installedOf a recorded upgrade', () => {
   it.each(recorded)('$title, cut off anywhere: what was told once is not taken back', ({ command, recording }) => {
     const lines = recording.stderr.split('\n');
     const whole = installedBy(command, recording.stderr, unknown);
-    let last: Installed = 'not known';
+    let last: InstallStatus = 'not known';
     for (let count = 0; count <= lines.length; count++) {
       const now = installedBy(command, lines.slice(0, count).join('\n'), unknown);
       // What was told once stays told: the end of the output takes nothing back.
@@ -126,8 +131,8 @@ it.each([
   const following = createUpgradeProgressParser(one.command, 0);
   following.push('stderr', one.recording.stderr, 1);
   following.end(2);
-  expect(isLostInDrain(following.progress(), unknown)).toBe(isLost);
-  expect(isLostInDrain(following.progress(), exit(1))).toBe(false);
+  expect(isInterruptedInDrain(following.progress(), unknown)).toBe(isLost);
+  expect(isInterruptedInDrain(following.progress(), exit(1))).toBe(false);
 });
 
 const pulled = '10.0.0.1: pulled image i\n';
@@ -142,7 +147,7 @@ describe('installedOf an upgrade', () => {
     ['installed, then gone', upgrade, completed, unknown, 'yes'],
     ['drained, in words for the installation that are not known', upgrade, 'm1: cordoning node\n', exit(1), 'yes'],
     ['nothing told by the node', legacy, '', exit(1), 'not known'],
-  ] satisfies readonly (readonly [string, FollowedCommand, string, StepEnd, Installed])[])(
+  ] satisfies readonly (readonly [string, CommandTraits, string, TalosctlExit, InstallStatus])[])(
     '%s',
     (_, command, output, end, installed) => {
       expect(installedBy(command, output, end)).toBe(installed);

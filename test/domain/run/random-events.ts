@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import type {
-  Choice,
-  Observation,
   PendingConfirmation,
   RunEvent,
+  RunNodeObservation,
   RunSnapshot,
   RunState,
-  StepEnd,
+  RunUserChoice,
+  TalosctlExit,
 } from '../../../source/domain/run/types.ts';
 import { before, exit, foundAt, newVersion, nodesOfLab, rolledBack, silent, unchanged, upgraded } from './run-lab.ts';
 
@@ -20,8 +20,8 @@ export interface Draw {
   readonly ticket: number | null;
   readonly isBlocked: boolean;
   readonly typed: string | null;
-  readonly observation: Observation;
-  readonly choice: Choice;
+  readonly observation: RunNodeObservation;
+  readonly choice: RunUserChoice;
   readonly installed: 'yes' | 'no' | 'not known';
   readonly isExitKnown: boolean;
   readonly before: typeof before;
@@ -33,7 +33,7 @@ export interface Draw {
 const mostly = <Value>(value: Value, other: fc.Arbitrary<Value>): fc.Arbitrary<Value> =>
   fc.oneof({ weight: 6, arbitrary: fc.constant(value) }, { weight: 1, arbitrary: other });
 
-const observations: fc.Arbitrary<Observation> = fc.oneof(
+const observations: fc.Arbitrary<RunNodeObservation> = fc.oneof(
   { weight: 4, arbitrary: fc.constant(upgraded) },
   { weight: 2, arbitrary: fc.constantFrom(unchanged, rolledBack, silent) },
   {
@@ -65,7 +65,7 @@ const anyType: readonly Draw['type'][] = [
   ...(['paused', 'continued', 'resumed', 'again', 'sequence done'] as const),
 ];
 
-const choices: readonly Choice[] = [
+const choices: readonly RunUserChoice[] = [
   ...(['retry', 'retry', 'reboot', 'reboot', 'rollback', 'rollback', 'watch', 'uncordon'] as const),
   ...(['end talosctl', 'skip', 'stop waiting'] as const),
 ];
@@ -84,7 +84,7 @@ export const draws: fc.Arbitrary<readonly Draw[]> = fc.array(
     observation: observations,
     choice: fc.oneof(
       { weight: 20, arbitrary: fc.constantFrom(...choices) },
-      { weight: 1, arbitrary: fc.constant<Choice>('abort') },
+      { weight: 1, arbitrary: fc.constant<RunUserChoice>('abort') },
     ),
     installed: fc.constantFrom('yes', 'no', 'not known'),
     isExitKnown: fc.boolean(),
@@ -169,7 +169,7 @@ type StepType =
 function stepEvent(type: StepType, draw: Draw, about: { readonly address: string; readonly ticket: number }): RunEvent {
   switch (type) {
     case 'step ended': {
-      const end: StepEnd = draw.isExitKnown ? exit(1) : { kind: 'unknown' };
+      const end: TalosctlExit = draw.isExitKnown ? exit(1) : { kind: 'unknown' };
       return { type, ...about, end, installed: draw.installed };
     }
     case 'observed':

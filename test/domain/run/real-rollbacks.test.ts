@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type AuditLine, changesIn } from '../../../source/domain/history.ts';
+import { type AuditLine, listPastChanges } from '../../../source/domain/history.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../../source/domain/run/words.ts';
-import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
+import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { nodeRows } from '../../../source/ui/run/node-lines.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
@@ -63,8 +63,8 @@ it('the real timeline has each change of version, in order', () => {
     ...line,
     at: Date.parse(line.at),
   }));
-  const changes = changesIn(audit, { clusterKey: 'e98634c3ca27bb8b', names: ['homelab'] });
-  const entries = timelineEntries({ notes, nodes: [], changes, now: Date.parse('2026-12-26T23:15:00Z') });
+  const changes = listPastChanges(audit, { clusterKey: 'e98634c3ca27bb8b', names: ['homelab'] });
+  const entries = buildTimelineEntries({ notes, nodes: [], changes, now: Date.parse('2026-12-26T23:15:00Z') });
   expect(entries.filter(({ kind }) => kind === 'upgrade').map(({ text }) => text)).toEqual([
     'Talos v1.13.3 → v1.13.4, by you',
     'Talos v1.13.4 → v1.13.3, by you',

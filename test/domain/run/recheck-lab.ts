@@ -1,8 +1,15 @@
-import { begin } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
 import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { recheck } from '../../../source/domain/run/recheck.ts';
-import type { Rechecked } from '../../../source/domain/run/recheck-power.ts';
-import type { Action, Before, NodeState, RunNode, RunPlan, RunState } from '../../../source/domain/run/types.ts';
+import { recheckStep } from '../../../source/domain/run/recheck.ts';
+import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
+import type {
+  NodeBeforeStep,
+  RunAction,
+  RunNodeState,
+  RunPlan,
+  RunPlanNode,
+  RunState,
+} from '../../../source/domain/run/types.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { controlPlanes, type InputOptions, makeInput } from '../../helpers/plans.ts';
 
@@ -18,13 +25,13 @@ export function planFrom(cluster: InputOptions = {}): RunPlan {
   return plan;
 }
 
-export function nodeNamed(plan: RunPlan, name: string): RunNode {
+export function nodeNamed(plan: RunPlan, name: string): RunPlanNode {
   const node = plan.nodes.find((one) => one.name === name);
   if (!node) throw new Error(`no ${name}`);
   return node;
 }
 
-export const beforeTry: Before = {
+export const beforeTry: NodeBeforeStep = {
   version: 'v1.13.1',
   bootId: 'boot-1',
   bootMarker: 'marker-1',
@@ -39,19 +46,19 @@ export interface Scene {
   /** As it is now; `began` where it is left out. */
   readonly now?: InputOptions;
   readonly name?: string;
-  readonly action?: Action;
+  readonly action?: RunAction;
   /** By name: what has happened to nodes of the run. */
-  readonly states?: Readonly<Record<string, Partial<NodeState>>>;
+  readonly states?: Readonly<Record<string, Partial<RunNodeState>>>;
 }
 
 const three = (): InputOptions => ({ nodes: controlPlanes(3) });
 
 /** The preflight of a node of three control planes, cp-2 before cp-3 before the leader cp-1. */
-export function recheckOf(scene: Scene = {}): Rechecked {
+export function recheckOf(scene: Scene = {}): RecheckResult {
   const { began = three(), now = began, name = 'cp-2', action = 'upgrade', states = {} } = scene;
   const plan = planFrom(began);
-  const { state } = begin(plan);
+  const { state } = initRunState(plan);
   const nodes = state.nodes.map((own, index) => ({ ...own, ...states[plan.nodes[index]?.name ?? ''] }));
   const run: RunState = { ...state, nodes, at: plan.nodes.indexOf(nodeNamed(plan, name)) };
-  return recheck(run, action, makeInput(now), 'boot-1');
+  return recheckStep(run, action, makeInput(now), 'boot-1');
 }

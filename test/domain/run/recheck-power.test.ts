@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
-import { begin } from '../../../source/domain/run/machine.ts';
-import { powerRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { recheck } from '../../../source/domain/run/recheck.ts';
-import type { Rechecked } from '../../../source/domain/run/recheck-power.ts';
-import type { NodeState } from '../../../source/domain/run/types.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
+import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
+import { recheckStep } from '../../../source/domain/run/recheck.ts';
+import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
+import type { RunNodeState } from '../../../source/domain/run/types.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
 import { reboot, reset, shutdown } from './power-lab.ts';
 import { nodeNamed, options } from './recheck-lab.ts';
@@ -23,18 +23,18 @@ interface Scene {
   readonly now?: InputOptions;
   readonly name: string;
   /** By name: what has happened to nodes of the run. */
-  readonly states?: Readonly<Record<string, Partial<NodeState>>>;
+  readonly states?: Readonly<Record<string, Partial<RunNodeState>>>;
 }
 
-function recheckOf({ task, addresses, overrides = [], began, now = began, name, states = {} }: Scene): Rechecked {
+function recheckOf({ task, addresses, overrides = [], began, now = began, name, states = {} }: Scene): RecheckResult {
   const input = makeInput(began);
-  const page = makePowerPlan(input, { task, addresses, overrides });
-  const plan = powerRunPlan(page, input, options);
+  const page = buildPowerPlan(input, { task, addresses, overrides });
+  const plan = buildPowerRunPlan(page, input, options);
   if (!plan) throw new Error(`no run: ${JSON.stringify(page.checks.filter(({ status }) => status !== 'passed'))}`);
-  const { state } = begin(plan);
+  const { state } = initRunState(plan);
   const nodes = state.nodes.map((own, index) => ({ ...own, ...states[plan.nodes[index]?.name ?? ''] }));
   const run = { ...state, nodes, at: plan.nodes.indexOf(nodeNamed(plan, name)) };
-  return recheck(run, task.kind, makeInput(now), 'boot-1');
+  return recheckStep(run, task.kind, makeInput(now), 'boot-1');
 }
 
 /** What was read of them once is left; now they do not answer. */
@@ -53,7 +53,7 @@ function away(nodes: readonly NodeRecord[], ...names: readonly string[]): readon
 }
 
 const memberId = (index: number) => `c${index}`.padStart(16, '0');
-const wasShutDown = (index: number): Partial<NodeState> => ({
+const wasShutDown = (index: number): Partial<RunNodeState> => ({
   state: 'done',
   starts: 1,
   confirmations: 1,
@@ -165,7 +165,7 @@ describe('control planes that are reset one after another', () => {
 
   it('counts a member that has not left, although it was to leave', () => {
     const both = { ...scene, addresses: ['10.0.0.2', '10.0.0.3'], name: 'cp-3' };
-    const stays: Partial<NodeState> = { ...wasShutDown(2), state: 'skipped', condition: 'not well' };
+    const stays: Partial<RunNodeState> = { ...wasShutDown(2), state: 'skipped', condition: 'not well' };
     const now = { nodes: away(nodes, 'cp-2') };
     expect(recheckOf({ ...both, now, states: { 'cp-2': stays } }).blocked.join()).toContain(
       'etcd would have no quorum without cp-3',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { denied, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -50,7 +50,7 @@ describe('recheck of an upgrade', () => {
   });
 
   it('says once what two checks cannot read of a silent node', () => {
-    const [silent] = workers(1, { machineStatus: loading, services: loading });
+    const [silent] = workers(1, { machineStatus: loadingState, services: loadingState });
     if (!silent) throw new Error('no worker');
     const nodes = [...controlPlanes(3), { ...silent, contact: failingContact(3) }];
     const { found } = recheckOf({ now: { nodes } });
@@ -92,7 +92,7 @@ describe('recheck of an upgrade', () => {
     ['read-only', { nodes: controlPlanes(3), readOnly: true }, 'this session is read-only'],
     [
       'still being read',
-      { nodes: controlPlanes(3), surveys: { '10.0.0.2': readSurvey({ configuration: loading }) } },
+      { nodes: controlPlanes(3), surveys: { '10.0.0.2': readSurvey({ configuration: loadingState }) } },
       'still reading the data that determines the image of cp-2',
     ],
     [
@@ -287,7 +287,7 @@ describe('recheck of a reboot', () => {
 
   const ill = (status: NodeRecord['facts']['etcdStatus']) => ({ etcdStatus: status });
   const leaderless = controlPlanes(3)[0]?.facts.etcdStatus;
-  const noLeader = leaderless?.status === 'ok' ? ok({ ...leaderless.value, leaderId: null }) : loading;
+  const noLeader = leaderless?.status === 'ok' ? ok({ ...leaderless.value, leaderId: null }) : loadingState;
 
   it.each([
     ['its own member is ill', { nodes: withFacts(1, ill(noLeader)) }, []],
@@ -301,7 +301,7 @@ describe('recheck of a reboot', () => {
       { nodes: controlPlanes(3), etcd: summarizeEtcd(controlPlanes(3), denied) },
       ['the etcd member list is unknown, so there may be more voting members'],
     ],
-    ['etcd is still being read', { nodes: withFacts(2, ill(loading)) }, ['still reading the etcd status']],
+    ['etcd is still being read', { nodes: withFacts(2, ill(loadingState)) }, ['still reading the etcd status']],
     [
       'it is silent',
       { nodes: nodesWith(1, (node) => ({ ...node, contact: failingContact(1) })) },
@@ -374,7 +374,7 @@ describe('recheck of a rollback', () => {
     });
     const blockedBy = (configuration: NodeSurvey['configuration']) =>
       recheckOf({ ...scene, now: after(configuration) }).blocked.join();
-    expect(blockedBy(loading)).toContain('unknown whether Talos 1.13 can read the configuration of cp-2');
+    expect(blockedBy(loadingState)).toContain('unknown whether Talos 1.13 can read the configuration of cp-2');
     const { configuration } = readSurvey();
     if (configuration.status !== 'ok') throw new Error('not read');
     const documents = ['KubeletConfig'];

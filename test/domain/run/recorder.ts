@@ -1,16 +1,16 @@
 import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import type {
-  Choice,
-  Installed,
-  Observation,
+  InstallStatus,
   PendingConfirmation,
   RunEvent,
+  RunNodeObservation,
   RunPlan,
   RunSnapshot,
   RunState,
-  StepEnd,
+  RunUserChoice,
+  TalosctlExit,
 } from '../../../source/domain/run/types.ts';
 import { before } from './run-lab.ts';
 
@@ -26,17 +26,17 @@ export interface Recorder {
   readonly check: (patch?: Partial<PendingConfirmation>) => void;
   readonly confirm: () => void;
   readonly started: () => void;
-  readonly end: (end: StepEnd, installed: Installed) => void;
-  readonly see: (observation: Observation) => void;
-  readonly choose: (choice: Choice) => void;
+  readonly end: (end: TalosctlExit, installed: InstallStatus) => void;
+  readonly see: (observation: RunNodeObservation) => void;
+  readonly choose: (choice: RunUserChoice) => void;
 }
 
 export function record(plan: RunPlan): Recorder {
-  let { state } = begin(plan);
+  let { state } = initRunState(plan);
   const entries: TimedEvent[] = [];
   const send = (event: RunEvent) => {
     entries.push({ at: beginning + (entries.length + 1) * 10_000, event });
-    ({ state } = advance(state, event));
+    ({ state } = advanceRun(state, event));
   };
   const turn = () => {
     const node = plan.nodes[state.at];
@@ -65,7 +65,7 @@ export function record(plan: RunPlan): Recorder {
 }
 
 /** A node is checked, confirmed, upgraded and seen to be so. */
-export function upgradeNext(run: Recorder, seen: Observation): void {
+export function upgradeNext(run: Recorder, seen: RunNodeObservation): void {
   run.check();
   run.confirm();
   run.started();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
-import { powerRunPlan } from '../../../source/domain/run/plan-run.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { controlPlanes, makeInput } from '../../helpers/plans.ts';
 
 /** The steps from v1.36.2 to another version, while the API servers of these nodes are down. */
@@ -22,8 +22,8 @@ function stepsTo(to: string, repairs: readonly string[]): readonly string[] | un
   const changes = Object.fromEntries(addresses.map((address) => [address, standing]));
   const input = { ...read, survey: { ...read.survey, changes, repairs } };
   const task = { kind: 'apply', source: 'upgrade', trial: 300, kubernetes: true, upgrade: { to } } as const;
-  const plan = makePowerPlan(input, { task, addresses, overrides: [] });
-  return powerRunPlan(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes.map(
+  const plan = buildPowerPlan(input, { task, addresses, overrides: [] });
+  return buildPowerRunPlan(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes.map(
     ({ name, task: step }) => `${name} ${step?.kind === 'apply' && step.upgrade?.part}`,
   );
 }

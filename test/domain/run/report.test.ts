@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { buildRunReport, type InstallImage, type RunReport } from '../../../source/domain/run/report.ts';
-import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import { beginning, type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, nodesOfLab, rolledBack, runNode, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
@@ -104,7 +104,7 @@ describe('a run that is complete', () => {
   });
 
   it('reads as a text', () => {
-    const markdown = reportMarkdown(report);
+    const markdown = formatReportMarkdown(report);
     expect(markdown).toContain('# Upgrade of homelab: v1.13.1 → v1.13.3, complete');
     expect(markdown).toContain('- Started: 2026-11-23 04:20:00 UTC');
     expect(markdown).toContain('`/state/snapshots/etcd.db`, 20480 bytes, SHA-256 `ab12`');
@@ -117,7 +117,7 @@ describe('a run that is complete', () => {
   });
 
   it('is the same when its JSON is read back', () => {
-    expect(reportMarkdown(JSON.parse(JSON.stringify(report)) as RunReport)).toBe(reportMarkdown(report));
+    expect(formatReportMarkdown(JSON.parse(JSON.stringify(report)) as RunReport)).toBe(formatReportMarkdown(report));
   });
 });
 
@@ -147,7 +147,7 @@ describe('a run that was ended early', () => {
   });
 
   it('reads as a text', () => {
-    const markdown = reportMarkdown(report);
+    const markdown = formatReportMarkdown(report);
     expect(markdown).toContain('ended early');
     expect(markdown).toContain('- talosctl upgrade of intel is running and continues on its own');
     expect(markdown).toContain('- health: m1mac is degraded');
@@ -228,7 +228,7 @@ it('records why talosctl failed, and only counts the many nodes that were not re
   run.send({ type: 'step ended', ...step, end: exit(1), installed: 'no', errors: ['no space left'] });
   run.see(unchanged);
   run.choose('abort');
-  const markdown = reportMarkdown(reported(run));
+  const markdown = formatReportMarkdown(reported(run));
   expect(markdown).toContain('w0: talosctl reported: no space left');
   expect(markdown.match(/^\| w\d/gm)).toEqual(['| w0']);
   expect(markdown).toContain('The run did not reach 7 nodes: w1, w2, w3 and 4 more.');
@@ -240,7 +240,7 @@ describe('the way on', () => {
     const target = { version: 'v1.14.0', image: null };
     const report = reported(complete(runPlan({ choices: { ...choices, target } })));
     expect(report.next).toContain('talos-tui upgrade --to v1.14.0');
-    expect(reportMarkdown(report)).toContain('## Next');
+    expect(formatReportMarkdown(report)).toContain('## Next');
   });
 });
 
@@ -263,7 +263,7 @@ describe('hostile names', () => {
     }),
   );
   const report = reported(run, { '10.0.0.3': inInstall('```\n# out') });
-  const markdown = reportMarkdown(report);
+  const markdown = formatReportMarkdown(report);
 
   /** Without the blocks of code, which end at the same fence and at no shorter one (CommonMark, 4.5). */
   const prose = markdown.replace(/^(`{3,})\w+\n[\s\S]*?\n\1$/gm, '');

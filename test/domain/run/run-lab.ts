@@ -1,27 +1,27 @@
-import type { Role } from '../../../source/domain/node.ts';
-import type { TalosStep } from '../../../source/domain/preflight/plan.ts';
+import type { NodeRole } from '../../../source/domain/node.ts';
+import type { TalosUpgradeStep } from '../../../source/domain/preflight/plan.ts';
 import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
-import { advance, begin } from '../../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type {
-  Advance,
-  Before,
-  Choice,
-  Installed,
-  Observation,
+  InstallStatus,
+  NodeBeforeStep,
   PendingConfirmation,
   RunEffect,
   RunEvent,
-  RunNode,
+  RunNodeObservation,
   RunPlan,
+  RunPlanNode,
   RunState,
-  StepEnd,
+  RunTransition,
+  RunUserChoice,
+  TalosctlExit,
 } from '../../../source/domain/run/types.ts';
 import { makeChoices } from '../../helpers/plans.ts';
 
 export const oldVersion = 'v1.13.1';
 export const newVersion = 'v1.13.3';
 
-export function runNode(name: string, address: string, role: Role | null = 'controlplane'): RunNode {
+export function runNode(name: string, address: string, role: NodeRole | null = 'controlplane'): RunPlanNode {
   return {
     address,
     name,
@@ -43,7 +43,7 @@ export const nodesOfLab = [
   runNode('pi', '10.0.0.4', 'worker'),
 ];
 
-export const step: TalosStep = {
+export const step: TalosUpgradeStep = {
   kind: 'talos',
   from: oldVersion,
   to: newVersion,
@@ -70,7 +70,7 @@ export function runPlan(patch: Partial<RunPlan> = {}): RunPlan {
   };
 }
 
-export const before: Before = {
+export const before: NodeBeforeStep = {
   version: oldVersion,
   bootId: 'boot-1',
   bootMarker: 'marker-1',
@@ -80,13 +80,13 @@ export const before: Before = {
 };
 
 /** What a check finds of this node, that nothing blocks. */
-export function foundAt(address: string, now: Partial<Before> = {}): PendingConfirmation {
+export function foundAt(address: string, now: Partial<NodeBeforeStep> = {}): PendingConfirmation {
   const command = { program: 'talosctl', command: ['upgrade'], endpoint: '10.0.0.9', node: address };
   return { before: { ...before, ...now }, command, does: [], meanwhile: [], warnings: [] };
 }
 
 /** As it was before, and well. */
-export const unchanged: Observation = {
+export const unchanged: RunNodeObservation = {
   answers: true,
   version: oldVersion,
   bootId: 'boot-1',
@@ -101,14 +101,14 @@ export const unchanged: Observation = {
   member: 'healthy',
 };
 
-export const upgraded: Observation = {
+export const upgraded: RunNodeObservation = {
   ...unchanged,
   version: newVersion,
   bootId: 'boot-2',
   bootMarker: 'marker-2',
 };
-export const rolledBack: Observation = { ...unchanged, bootId: 'boot-2', bootMarker: 'marker-2' };
-export const silent: Observation = {
+export const rolledBack: RunNodeObservation = { ...unchanged, bootId: 'boot-2', bootMarker: 'marker-2' };
+export const silent: RunNodeObservation = {
   answers: false,
   version: null,
   bootId: null,
@@ -123,27 +123,27 @@ export const silent: Observation = {
   member: null,
 };
 
-export const exit = (code: number): StepEnd => ({ kind: 'code', code });
+export const exit = (code: number): TalosctlExit => ({ kind: 'code', code });
 
 /** A run that is driven by events that fit, with what came of the last of them. */
 export interface Drive {
   readonly state: () => RunState;
   readonly effects: () => readonly RunEffect[];
-  readonly send: (event: RunEvent) => Advance;
+  readonly send: (event: RunEvent) => RunTransition;
   /** From preparing, between or checking to the question. */
-  readonly toQuestion: (now?: Partial<Before>) => void;
+  readonly toQuestion: (now?: Partial<NodeBeforeStep>) => void;
   readonly confirm: (typed?: string) => void;
-  readonly end: (end: StepEnd, installed: Installed) => void;
-  readonly see: (observation: Observation) => void;
+  readonly end: (end: TalosctlExit, installed: InstallStatus) => void;
+  readonly see: (observation: RunNodeObservation) => void;
   readonly timeIsUp: () => void;
-  readonly choose: (choice: Choice) => void;
+  readonly choose: (choice: RunUserChoice) => void;
 }
 
 export function drive(plan: RunPlan = runPlan()): Drive {
-  let last = begin(plan);
+  let last = initRunState(plan);
   const state = () => last.state;
   const send = (event: RunEvent) => {
-    last = advance(last.state, event);
+    last = advanceRun(last.state, event);
     return last;
   };
   const node = () => state().plan.nodes[state().at] ?? runNode('none', 'none');

@@ -3,8 +3,8 @@ import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
-import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
-import type { Observation } from '../../../source/domain/run/types.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
+import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
 import { describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from './power-lab.ts';
@@ -12,7 +12,7 @@ import { type Recorder, record } from './recorder.ts';
 import { before, exit, rolledBack, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** The current step is checked, confirmed and over. */
-function take(run: Recorder, seen: Observation, now = before): void {
+function take(run: Recorder, seen: RunNodeObservation, now = before): void {
   run.check({ before: now });
   run.confirm();
   run.end(exit(0), 'not known');
@@ -20,7 +20,7 @@ function take(run: Recorder, seen: Observation, now = before): void {
 }
 
 /** The first step of the first node fails. */
-function failed(seen: Observation = unchanged): Recorder {
+function failed(seen: RunNodeObservation = unchanged): Recorder {
   const run = record(alternating);
   run.check();
   run.confirm();
@@ -79,7 +79,7 @@ describe('two nodes in turn, one with two different steps', () => {
       ['m1mac', 'rollback', 1],
     ]);
     expect(report.nodes.map(({ commands }) => commands[0]?.action)).toEqual(['reboot', 'reboot', 'rollback']);
-    const text = reportMarkdown(report);
+    const text = formatReportMarkdown(report);
     expect(text).toContain('3 of 3 steps done and verified');
     expect(text).toContain('### m1mac, rollback');
   });

@@ -1,4 +1,4 @@
-import type { Method } from '../../../source/domain/apply/change.ts';
+import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import { beforeApply, has } from './apply-lab.ts';
 import { type Recorder, record } from './recorder.ts';
@@ -14,7 +14,7 @@ export const applyPlan: RunPlan = runPlan({
 export const onTrial = has('new', 'old');
 
 /** A run whose first node got its new configuration, as far as talosctl says. */
-export function applied(method: Method, code: number | null = 0): Recorder {
+export function applied(method: ApplyMethod, code: number | null = 0): Recorder {
   const run = record(applyPlan);
   run.prepare(null);
   run.check({ before: beforeApply(method) });

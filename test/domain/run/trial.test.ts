@@ -5,7 +5,7 @@ import {
   getTrialDeadline,
   isTrialChanged,
 } from '../../../source/domain/run/trial.ts';
-import type { Action, Replacement } from '../../../source/domain/run/types.ts';
+import type { ConfigReplacement, RunAction } from '../../../source/domain/run/types.ts';
 import { replayTrack } from '../../../source/state/run/run-progress.ts';
 import { beforeApply } from './apply-lab.ts';
 import type { Recorder } from './recorder.ts';
@@ -71,8 +71,8 @@ describe('the time that a trial has left', () => {
   });
 });
 
-const replacement: Replacement = { method: 'trial', from: 'old', to: 'new' };
-const reason = (action: Action, active: string | null, disk: string | null) =>
+const replacement: ConfigReplacement = { method: 'trial', from: 'old', to: 'new' };
+const reason = (action: RunAction, active: string | null, disk: string | null) =>
   findConfigChangeBlocker(action, replacement, { active, disk });
 
 const changed = 'somebody else has changed its configuration since it was checked';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { begin } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { describeChangesWhileAway, getPendingQuestion } from '../../../source/domain/run/while-away.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';
@@ -153,7 +153,7 @@ describe('a run that has ended', () => {
   });
 });
 
-const { state } = begin(runPlan());
+const { state } = initRunState(runPlan());
 const words = (patch: Partial<RunState>) => getPendingQuestion({ ...state, ...patch })?.words ?? null;
 
 it('says what a run waits for, without details', () => {

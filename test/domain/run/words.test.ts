@@ -1,27 +1,33 @@
 import { describe, expect, it } from 'vitest';
-import { describeLastSeen, durationText, usualTime } from '../../../source/domain/duration.ts';
+import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../../source/domain/duration.ts';
 import { describeStoppingTalosctl } from '../../../source/domain/run/choice-words.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-words.ts';
-import { taskHeading } from '../../../source/domain/run/kinds.ts';
+import { formatRunHeading } from '../../../source/domain/run/kinds.ts';
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { buildRunHistory } from '../../../source/domain/run/report-history.ts';
-import type { Choice, Condition, NodeState, Phase, RunState } from '../../../source/domain/run/types.ts';
+import type {
+  NodeCondition,
+  RunNodeState,
+  RunPhase,
+  RunState,
+  RunUserChoice,
+} from '../../../source/domain/run/types.ts';
 import {
   describeDrainDelay,
   describeRunChoice,
   describeRunNode,
   describeRunPhase,
   describeVerifiedFacts,
+  filterSlowEvictions,
   getRunConfirmationText,
-  lateEvictions,
 } from '../../../source/domain/run/words.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { before, exit, nodesOfLab, runNode, runPlan, unchanged, upgraded } from './run-lab.ts';
 
-const conditions: Readonly<Record<Condition, true>> = {
+const conditions: Readonly<Record<NodeCondition, true>> = {
   untouched: true,
   'installed, not rebooted': true,
   'perhaps installed': true,
@@ -41,7 +47,7 @@ const conditions: Readonly<Record<Condition, true>> = {
   staged: true,
   configured: true,
 };
-const phases: Readonly<Record<Phase, true>> = {
+const phases: Readonly<Record<RunPhase, true>> = {
   preparing: true,
   checking: true,
   confirming: true,
@@ -51,7 +57,7 @@ const phases: Readonly<Record<Phase, true>> = {
   failed: true,
   ended: true,
 };
-const choices: Readonly<Record<Choice, true>> = {
+const choices: Readonly<Record<RunUserChoice, true>> = {
   retry: true,
   watch: true,
   'stop waiting': true,
@@ -67,7 +73,7 @@ const choices: Readonly<Record<Choice, true>> = {
 };
 const formatNodePlanNames = <Name extends string>(record: Readonly<Record<Name, true>>) =>
   Object.keys(record) as Name[];
-const states: readonly NodeState['state'][] = ['waiting', 'working', 'done', 'failed', 'skipped'];
+const states: readonly RunNodeState['state'][] = ['waiting', 'working', 'done', 'failed', 'skipped'];
 
 /** The first node of the lab at work. */
 function atWork(): Recorder {
@@ -92,7 +98,7 @@ describe.each(formatNodePlanNames(conditions))('the condition "%s"', (condition)
   it.each(formatNodePlanNames(phases))('in the phase %s is said in full', (phase) => {
     const base = atWork().state();
     const texts = states.flatMap((state) => {
-      const own: NodeState = { ...base.nodes[0], state, condition } as NodeState;
+      const own: RunNodeState = { ...base.nodes[0], state, condition } as RunNodeState;
       const at: RunState = { ...base, phase, nodes: [own, ...base.nodes.slice(1)] };
       const said = listAvailableChoices(at).map((choice) => describeRunChoice(choice, at).does);
       return [describeRunPhase(at), ...nodesOfLab.map((_node, index) => describeRunNode(at, index)), ...said];
@@ -336,10 +342,10 @@ describe('an eviction', () => {
   const eviction = { namespace: 'default', name: 'web-0', since: 0, reason: null };
 
   it('is late after 30 seconds, or at once where it failed', () => {
-    expect(lateEvictions([eviction], 29_999)).toEqual([]);
-    expect(lateEvictions([eviction], 30_000)).toEqual([eviction]);
+    expect(filterSlowEvictions([eviction], 29_999)).toEqual([]);
+    expect(filterSlowEvictions([eviction], 30_000)).toEqual([eviction]);
     const refused = { ...eviction, reason: 'not found' };
-    expect(lateEvictions([refused, eviction], 1)).toEqual([refused]);
+    expect(filterSlowEvictions([refused, eviction], 1)).toEqual([refused]);
   });
 });
 
@@ -352,7 +358,7 @@ describe('times', () => {
     [3_720_000, '1 h 2 min'],
     [-5, '0 s'],
   ])('%i ms are "%s"', (ms, text) => {
-    expect(durationText(ms)).toBe(text);
+    expect(formatDuration(ms)).toBe(text);
   });
 
   it.each([
@@ -361,11 +367,11 @@ describe('times', () => {
     [[161_000, 100_000, 190_000], 'earlier nodes took 1 min 40 s to 3 min 10 s'],
     [[60_000, 60_000], 'earlier nodes took 1 min each'],
   ])('the nodes before: %j', (durations, text) => {
-    expect(usualTime(durations)).toBe(text);
+    expect(describeTypicalDuration(durations)).toBe(text);
   });
 
   it('expects minutes for a new Kubernetes image', () => {
-    expect(usualTime([], 'image')).toBe('usually 1 to 3 min');
+    expect(describeTypicalDuration([], 'image')).toBe('usually 1 to 3 min');
   });
 
   it.each([
@@ -382,13 +388,15 @@ describe('times', () => {
 it('a run that is not an upgrade names its node, or counts them', () => {
   const task = { kind: 'shutdown', force: false, overrides: [] } as const;
   const plan = runPlan({ task, step: null });
-  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(`Shutdown of ${plan.nodes[0]?.name} in homelab`);
-  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 2) })).toBe('Shutdown of 2 nodes in homelab');
+  expect(formatRunHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(
+    `Shutdown of ${plan.nodes[0]?.name} in homelab`,
+  );
+  expect(formatRunHeading({ ...plan, nodes: plan.nodes.slice(0, 2) })).toBe('Shutdown of 2 nodes in homelab');
 });
 
 it('a run that goes back to an older version is a downgrade', () => {
   const plan = runPlan();
   const back = plan.step && { ...plan.step, from: 'v1.13.9', to: 'v1.13.3' };
-  expect(taskHeading({ ...plan, step: back })).toBe('Downgrade homelab v1.13.9 → v1.13.3');
-  expect(taskHeading(plan)).toMatch(/^Upgrade homelab /);
+  expect(formatRunHeading({ ...plan, step: back })).toBe('Downgrade homelab v1.13.9 → v1.13.3');
+  expect(formatRunHeading(plan)).toMatch(/^Upgrade homelab /);
 });

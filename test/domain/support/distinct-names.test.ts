@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { distinctNames } from '../../../source/domain/support/distinct-names.ts';
+import { withUniqueNames } from '../../../source/domain/support/distinct-names.ts';
 
 it('gives nodes of one name names of their own, and leaves the others', () => {
   const nodes = [
@@ -8,7 +8,7 @@ it('gives nodes of one name names of their own, and leaves the others', () => {
     { address: '10.0.0.3', name: 'talos' },
     { address: '10.0.0.4', name: '10.0.0.4' },
   ];
-  expect(distinctNames(nodes).map(({ name }) => name)).toEqual([
+  expect(withUniqueNames(nodes).map(({ name }) => name)).toEqual([
     'talos-10.0.0.1',
     'ryzen',
     'talos-10.0.0.3',

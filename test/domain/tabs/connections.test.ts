@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
   type Connection,
-  countStates,
+  countSocketStates,
+  findServerPort,
+  getListeningPorts,
   groupByPeer,
   groupByPort,
-  listenedPorts,
-  servedPort,
   sortConnections,
 } from '../../../source/domain/tabs/connections.ts';
 
@@ -33,19 +33,19 @@ const silent = socket('tcp', '10.0.0.1:41000', '10.0.0.3:443', 'SYN_SENT');
 const all = [silent, own, visitor, overlay, api];
 
 it('what a connection is for is said by the port that is listened on, not by one that was got by chance', () => {
-  const listened = listenedPorts(all);
-  expect(servedPort(visitor, listened)).toEqual({
+  const listened = getListeningPorts(all);
+  expect(findServerPort(visitor, listened)).toEqual({
     way: 'in',
     protocol: 'tcp',
     port: 6443,
     purpose: 'Kubernetes API',
   });
-  expect(servedPort(own, listened)).toMatchObject({ way: 'out', port: 6443 });
-  expect(servedPort(silent, listened)).toMatchObject({ way: 'out', port: 443, purpose: null });
+  expect(findServerPort(own, listened)).toMatchObject({ way: 'out', port: 6443 });
+  expect(findServerPort(silent, listened)).toMatchObject({ way: 'out', port: 443, purpose: null });
 });
 
 it('states are counted, the most first; what listens without one, too', () => {
-  expect(countStates(all)).toEqual([
+  expect(countSocketStates(all)).toEqual([
     ['ESTABLISHED', 2],
     ['LISTEN', 2],
     ['SYN_SENT', 1],

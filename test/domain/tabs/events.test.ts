@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  eventKind,
-  eventWeight,
+  formatEventKind,
+  getEventSeverity,
   type MachineEvent,
   maxMachineEvents,
-  withEvents,
+  mergeEvents,
 } from '../../../source/domain/tabs/events.ts';
 
 const event = (kind: string, message = '', id = 'a'): MachineEvent => ({
@@ -18,7 +18,7 @@ const event = (kind: string, message = '', id = 'a'): MachineEvent => ({
 describe('an event', () => {
   it('is about something, in words; an unknown one keeps its name', () => {
     const kinds = ['SequenceEvent', 'PhaseEvent', 'ServiceStateEvent', 'ConfigValidationErrorEvent', 'NewEvent'];
-    expect(kinds.map((kind) => eventKind(event(kind)))).toEqual([
+    expect(kinds.map((kind) => formatEventKind(event(kind)))).toEqual([
       'sequence',
       'phase',
       'service',
@@ -36,20 +36,20 @@ describe('an event', () => {
     ['ServiceStateEvent', 'WAITING: Error running Containerd(a), going to restart forever: no', 'warning'],
     ['MachineStatusEvent', 'ready: true, unmet conditions: []', 'plain'],
     ['ServiceStateEvent', 'RUNNING: Health check successful', 'plain'],
-  ])('%s %s is %s', (kind, message, weight) => expect(eventWeight(event(kind, message))).toBe(weight));
+  ])('%s %s is %s', (kind, message, weight) => expect(getEventSeverity(event(kind, message))).toBe(weight));
 });
 
 describe('the list of events', () => {
   it('has each once, in the order in which they came first', () => {
     const [a, b] = [event('A', '', 'a'), event('B', '', 'b')];
-    expect(withEvents([a], [b, a]).map(({ id }) => id)).toEqual(['a', 'b']);
+    expect(mergeEvents([a], [b, a]).map(({ id }) => id)).toEqual(['a', 'b']);
     const list = [a];
-    expect(withEvents(list, [])).toBe(list);
+    expect(mergeEvents(list, [])).toBe(list);
   });
 
   it('is bounded: the oldest go', () => {
     const many = Array.from({ length: maxMachineEvents + 5 }, (_, at) => event('A', '', `e${at}`));
-    const kept = withEvents([], many);
+    const kept = mergeEvents([], many);
     expect(kept).toHaveLength(maxMachineEvents);
     expect(kept[0]?.id).toBe('e5');
   });

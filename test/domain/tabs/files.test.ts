@@ -4,11 +4,11 @@ import {
   extractFolderUsage,
   type FileEntry,
   findMountForPath,
-  isMeasured,
+  isCoveredByUsage,
+  joinFolderPath,
   mayHoldSecrets,
-  pathFrom,
-  pathIn,
-  sortEntries,
+  resolveTypedPath,
+  sortFileEntries,
   splitParentPath,
 } from '../../../source/domain/tabs/files.ts';
 
@@ -20,14 +20,14 @@ describe('a path', () => {
     ['/', '../../..', '/'],
     ['/var', '', '/var'],
   ])('from %s to %j is %s', (folder, typed, path) => {
-    expect(pathFrom(folder, typed)).toBe(path);
+    expect(resolveTypedPath(folder, typed)).toBe(path);
   });
 
   it('has a folder above it, but for the root', () => {
     expect(splitParentPath('/var/log')).toEqual({ folder: '/var', name: 'log' });
     expect(splitParentPath('/var')).toEqual({ folder: '/', name: 'var' });
     expect(splitParentPath('/')).toBeNull();
-    expect([pathIn('/', 'var'), pathIn('/var', 'log')]).toEqual(['/var', '/var/log']);
+    expect([joinFolderPath('/', 'var'), joinFolderPath('/var', 'log')]).toEqual(['/var', '/var/log']);
   });
 
   it('is on the nearest file system', () => {
@@ -75,11 +75,11 @@ describe('the usage of a folder', () => {
   });
 
   it('reaches as deep as it was asked for', () => {
-    expect(isMeasured('/var', '/var')).toBe(true);
-    expect(isMeasured('/var', '/var/a/b/c')).toBe(true);
-    expect(isMeasured('/var', '/var/a/b/c/d')).toBe(false);
-    expect(isMeasured('/', '/var/a/b')).toBe(true);
-    expect(isMeasured('/var', '/variable')).toBe(false);
+    expect(isCoveredByUsage('/var', '/var')).toBe(true);
+    expect(isCoveredByUsage('/var', '/var/a/b/c')).toBe(true);
+    expect(isCoveredByUsage('/var', '/var/a/b/c/d')).toBe(false);
+    expect(isCoveredByUsage('/', '/var/a/b')).toBe(true);
+    expect(isCoveredByUsage('/var', '/variable')).toBe(false);
   });
 });
 
@@ -90,7 +90,7 @@ it('entries are sorted; what is not known comes last', () => {
   });
   const all = [entry('b', null, 3), entry('a', 5, null), entry('c', 9, 1), entry('B', 9, 2)];
   const names = (sort: 'name' | 'size' | 'time') =>
-    sortEntries(all, sort)
+    sortFileEntries(all, sort)
       .map((one) => one.entry.name)
       .join('');
   expect([names('name'), names('size'), names('time')]).toEqual(['Babc', 'Bcab', 'bBca']);

@@ -3,11 +3,11 @@ import {
   type Container,
   getImageName,
   groupImages,
-  type ImageName,
+  type ImageListRow,
   sortImages,
 } from '../../../source/domain/tabs/containers.ts';
 
-const image = (name: string, digest: string, bytes: number | null): ImageName => ({
+const image = (name: string, digest: string, bytes: number | null): ImageListRow => ({
   ...{ name, digest, bytes, createdAt: null, labels: null },
 });
 const container = (name: string, from: string): Container => ({

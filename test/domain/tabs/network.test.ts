@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { isVirtualLink, type Link, placeLinks } from '../../../source/domain/tabs/network.ts';
+import { buildLinkTree, isVirtualLink, type NetworkLink } from '../../../source/domain/tabs/network.ts';
 
-const link = (name: string, index: number, masterIndex: number | null = null): Link => ({
+const link = (name: string, index: number, masterIndex: number | null = null): NetworkLink => ({
   name,
   index,
   type: 'ether',
@@ -17,8 +17,8 @@ const link = (name: string, index: number, masterIndex: number | null = null): L
   masterIndex,
 });
 
-const placed = (links: readonly Link[]): readonly string[] =>
-  placeLinks(links).map(({ link: { name }, depth }) => `${depth} ${name}`);
+const placed = (links: readonly NetworkLink[]): readonly string[] =>
+  buildLinkTree(links).map(({ link: { name }, depth }) => `${depth} ${name}`);
 
 it('the ports of a bond stand below it, and a bond in a bridge below that', () => {
   const links = [link('eth0', 1, 4), link('eth1', 2, 4), link('eth2', 3), link('bond0', 4, 5), link('br0', 5)];

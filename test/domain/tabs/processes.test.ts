@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type Process, processorShares, processTree, sortProcesses } from '../../../source/domain/tabs/processes.ts';
+import {
+  buildProcessTree,
+  getProcessCpuPercents,
+  type Process,
+  sortProcesses,
+} from '../../../source/domain/tabs/processes.ts';
 
 const process = (pid: number, given: Partial<Process> = {}): Process => ({
   pid,
@@ -14,7 +19,7 @@ const process = (pid: number, given: Partial<Process> = {}): Process => ({
 });
 
 const shares = (before: readonly Process[], now: readonly Process[], elapsed = 2000) =>
-  Object.fromEntries(processorShares({ now, at: elapsed, before, beforeAt: 0 }));
+  Object.fromEntries(getProcessCpuPercents({ now, at: elapsed, before, beforeAt: 0 }));
 
 describe('what a process uses of a processor', () => {
   it('comes from two readings', () => {
@@ -50,7 +55,7 @@ describe('processes are sorted', () => {
 
 describe('the tree', () => {
   const tree = (parents: Readonly<Record<string, number | null>>, ...pids: readonly number[]) =>
-    processTree(
+    buildProcessTree(
       pids.map((pid) => process(pid)),
       { byPid: parents, all: pids.length },
     ).map(({ process: { pid }, depth }) => `${'-'.repeat(depth)}${pid}`);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
-  changedFields,
+  applyWatchEvents,
+  diffResourceFields,
+  emptyResourceWatch,
   isSafeArgument,
   isSecretKey,
   isSecretText,
-  isSensitiveName,
-  newChanges,
-  noWatch,
+  isSensitiveTypeName,
+  listNewChanges,
   type WatchEvent,
-  withWatchEvents,
 } from '../../../source/domain/tabs/resources.ts';
 
 describe('a word of a command', () => {
@@ -35,7 +35,7 @@ describe('what is secret', () => {
     'linkspecs.net.talos.dev',
     'uniquemachinetokens.runtime.talos.dev',
     'etcdencryptionconfigs.kubernetes.talos.dev',
-  ])('by its name: %s', (name) => expect(isSensitiveName(name)).toBe(true));
+  ])('by its name: %s', (name) => expect(isSensitiveTypeName(name)).toBe(true));
 
   it.each([
     'members.cluster.talos.dev',
@@ -44,7 +44,7 @@ describe('what is secret', () => {
     'etcdspecs.etcd.talos.dev',
     'services.v1alpha1.talos.dev',
     'resourcedefinitions.meta.cosi.dev',
-  ])('not by its name: %s', (name) => expect(isSensitiveName(name)).toBe(false));
+  ])('not by its name: %s', (name) => expect(isSensitiveTypeName(name)).toBe(false));
 
   it('by the name of a field, in any spelling', () => {
     const secret = ['token', 'joinToken', 'privateKey', 'presharedKey', 'secretboxEncryptionSecret', 'PASSWORD', 'key'];
@@ -84,47 +84,47 @@ const event = (
 });
 
 describe('a type that is watched', () => {
-  const begun = withWatchEvents(noWatch, [
+  const begun = applyWatchEvents(emptyResourceWatch, [
     event('created', 'apid', 1, { running: 'true' }),
     event('created', 'etcd', 1, { running: 'true' }),
   ]);
 
   it('has all that is there, and nothing that is new', () => {
     expect([...begun.resources.keys()]).toEqual(['runtime/apid', 'runtime/etcd']);
-    expect(newChanges(begun, null)).toEqual([]);
-    expect(newChanges(begun, new Set(['apid 1', 'etcd 1']))).toEqual([]);
+    expect(listNewChanges(begun, null)).toEqual([]);
+    expect(listNewChanges(begun, new Set(['apid 1', 'etcd 1']))).toEqual([]);
   });
 
   it('tells what has changed in which fields, the newest first', () => {
-    const after = withWatchEvents(begun, [
+    const after = applyWatchEvents(begun, [
       event('updated', 'apid', 2, { running: 'false' }),
       event('destroyed', 'etcd', 1),
       event('created', 'etcd', 1, { running: 'true' }),
     ]);
-    expect(newChanges(after, null).map((one) => `${one.event} ${one.id} ${one.version}`)).toEqual([
+    expect(listNewChanges(after, null).map((one) => `${one.event} ${one.id} ${one.version}`)).toEqual([
       'created etcd 1',
       'destroyed etcd 1',
       'updated apid 2',
     ]);
-    expect(newChanges(after, null).at(-1)?.changes).toEqual([{ path: 'running', before: 'true', after: 'false' }]);
+    expect(listNewChanges(after, null).at(-1)?.changes).toEqual([{ path: 'running', before: 'true', after: 'false' }]);
     expect(after.resources.size).toBe(2);
   });
 
   it('tells a resource as new that was not there when the table was read', () => {
-    const after = withWatchEvents(begun, [event('created', 'kubelet', 1)]);
-    expect(newChanges(after, new Set(['apid 1', 'etcd 1'])).map(({ id }) => id)).toEqual(['kubelet']);
-    expect(newChanges(after, null)).toEqual([]);
+    const after = applyWatchEvents(begun, [event('created', 'kubelet', 1)]);
+    expect(listNewChanges(after, new Set(['apid 1', 'etcd 1'])).map(({ id }) => id)).toEqual(['kubelet']);
+    expect(listNewChanges(after, null)).toEqual([]);
   });
 
-  it('keeps the same object without an event', () => expect(withWatchEvents(begun, [])).toBe(begun));
+  it('keeps the same object without an event', () => expect(applyWatchEvents(begun, [])).toBe(begun));
 
   it('keeps so many resources and changes, and says so', () => {
     const many = Array.from({ length: 5000 }, (_, at) => event('created', `r${at}`, 1));
-    const watch = withWatchEvents(noWatch, many);
+    const watch = applyWatchEvents(emptyResourceWatch, many);
     expect(watch.resources.size).toBe(2000);
     expect(watch.changes).toHaveLength(500);
     expect(watch.isCut).toBe(true);
-    expect(withWatchEvents(watch, [event('updated', 'r1', 2)]).changes.at(-1)).toMatchObject({
+    expect(applyWatchEvents(watch, [event('updated', 'r1', 2)]).changes.at(-1)).toMatchObject({
       id: 'r1',
       number: 5001,
     });
@@ -133,7 +133,7 @@ describe('a type that is watched', () => {
   it('names fields that came and went', () => {
     const fields = (texts: Readonly<Record<string, string>>) =>
       Object.entries(texts).map(([path, text]) => ({ path, text }));
-    expect(changedFields(fields({ a: '1', b: '2' }), fields({ b: '2', c: '3' }))).toEqual([
+    expect(diffResourceFields(fields({ a: '1', b: '2' }), fields({ b: '2', c: '3' }))).toEqual([
       { path: 'a', before: '1', after: null },
       { path: 'c', before: null, after: '3' },
     ]);

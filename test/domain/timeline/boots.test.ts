@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bootLogAt, splitBoots } from '../../../source/domain/timeline/boot-log.ts';
+import { findBootLogAt, splitBoots } from '../../../source/domain/timeline/boot-log.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { bootStart, kernelLine, talosLine } from '../../helpers/kept-log.ts';
 
@@ -138,8 +138,8 @@ it('finds the memory kills of Talos and of the kernel, one for each pod', () => 
 
 it('finds the boot that a moment means', () => {
   const boots = splitBoots(bootStart(start) + bootStart(end) + bootStart(next));
-  const startOf = (at: number, isBeforeBoot: boolean) => bootLogAt(boots, { at, isBeforeBoot })?.startedAt;
-  expect(bootLogAt(boots, undefined)?.startedAt).toBe(end);
+  const startOf = (at: number, isBeforeBoot: boolean) => findBootLogAt(boots, { at, isBeforeBoot })?.startedAt;
+  expect(findBootLogAt(boots, undefined)?.startedAt).toBe(end);
   expect([startOf(end + 5000, true), startOf(next - 5000, true)]).toEqual([start, end]);
   expect([startOf(end - 5000, false), startOf(end + 5000, false)]).toEqual([start, end]);
   expect([startOf(start, true), startOf(start + hour, true), startOf(start - 1, false)]).toEqual([

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../../source/domain/history.ts';
-import { timelineEntries, unexpectedBoots } from '../../../source/domain/timeline/entries.ts';
-import { type NoteOfKind, notedMachine, type TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { pastFailures, podNameIn } from '../../../source/domain/timeline/remembered.ts';
+import { buildTimelineEntries, findUnexpectedBoots } from '../../../source/domain/timeline/entries.ts';
+import { type NoteOfKind, type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
+import { findPastServiceFailures, findPodNameByUid } from '../../../source/domain/timeline/remembered.ts';
 import type { PastBoot } from '../../../source/domain/timeline/types.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
@@ -14,7 +14,7 @@ type Name = keyof typeof addresses;
 
 /** So many minutes ago. */
 const ago = (minutes: number): number => readAt - minutes * 60_000;
-const machine = (name: Name) => notedMachine(homelabNode(name));
+const machine = (name: Name) => toMachineSnapshot(homelabNode(name));
 const watch = (from: number, to = 0): TimelineNote => ({ kind: 'watch', at: ago(from), until: ago(to) });
 
 const spell = (
@@ -57,7 +57,7 @@ const input = (notes: readonly TimelineNote[], changes: readonly PastChange[] = 
   nodes: homelabNodes,
   now: readAt,
 });
-const entries = (...given: Parameters<typeof input>) => timelineEntries(input(...given));
+const entries = (...given: Parameters<typeof input>) => buildTimelineEntries(input(...given));
 const lines = (...given: Parameters<typeof input>) =>
   entries(...given).map(({ gravity, nodes, text }) => `${gravity} [${nodes.map(({ name }) => name).join()}] ${text}`);
 
@@ -289,9 +289,9 @@ it('takes the end of a failure that nobody watched from the events of the servic
   const notes = [watch(600, 50), spell('intel', 'service', 52, 50, { ...kubelet, sawEnd: false })];
   const events = [{ state: 'Running', message: 'Health check successful', at: ago(40) }];
   const asked = { node: homelabNode('intel'), boot: old('intel'), notes, now: readAt };
-  const ended = [...notes, ...pastFailures(asked, 'kubelet', events)];
+  const ended = [...notes, ...findPastServiceFailures(asked, 'kubelet', events)];
   expect(entries(ended)[0]).toMatchObject({ text: 'kubelet failed for 12 min', details: ['exit code 1'] });
-  expect(pastFailures({ ...asked, notes: ended }, 'kubelet', events)).toEqual([]);
+  expect(findPastServiceFailures({ ...asked, notes: ended }, 'kubelet', events)).toEqual([]);
 });
 
 it('tells what etcd lost', () => {
@@ -314,7 +314,7 @@ it('tells what etcd lost', () => {
 });
 
 it('counts the memory kills of a pod, and names it', () => {
-  const pod = podNameIn(['kube-system_dns_11-22', 'media_transcode_33-44'], '33-44');
+  const pod = findPodNameByUid(['kube-system_dns_11-22', 'media_transcode_33-44'], '33-44');
   const kill = (at: number, name: string | null): TimelineNote => ({
     kind: 'kill',
     machine: machine('m1mac'),
@@ -336,16 +336,16 @@ it('finds a failure that is over in the events of a service, once', () => {
     { state: 'Running', message: 'Started task', at: ago(900) },
   ];
   const asked = { node: homelabNode('intel'), boot: boot('intel', 900), notes: [], now: readAt };
-  const notes = pastFailures(asked, 'kubelet', events);
+  const notes = findPastServiceFailures(asked, 'kubelet', events);
   expect(lines(notes)).toEqual(['warning [intel] kubelet failed for 2 min']);
-  expect(pastFailures({ ...asked, notes }, 'kubelet', events)).toEqual([]);
+  expect(findPastServiceFailures({ ...asked, notes }, 'kubelet', events)).toEqual([]);
 });
 
 describe('the doctor', () => {
   function findings(...stops: number[]) {
     const { cluster, own } = doctorInput({});
     const notes = [log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested'))];
-    const { groups, notices } = selectDiagnosis(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
+    const { groups, notices } = selectDiagnosis(cluster, { ...own, stops: findUnexpectedBoots(input(notes)) });
     return [...groups, ...notices].map(({ cause }) => cause);
   }
 
@@ -362,7 +362,7 @@ describe('the doctor', () => {
       ...logged(at, at + 5, 'unexpected'),
       detail: 'kernel BUG',
     }));
-    const stops = unexpectedBoots(input([log('intel', ...crashes)]));
+    const stops = findUnexpectedBoots(input([log('intel', ...crashes)]));
     expect(selectDiagnosis(cluster, { ...own, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
+import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { buildBaselineNotes, type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
+import { buildBaselineNotes, trackPeriods, type WatchState } from '../../../source/domain/timeline/observe.ts';
 import { selectLiveProblems } from '../../../source/state/findings.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -12,7 +12,7 @@ import { homelabNode, readAt } from '../../helpers/nodes.ts';
 function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string[] {
   const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(minutes) };
   const notes: TimelineNote[] = [];
-  let watching: Watching | null = null;
+  let watching: WatchState | null = null;
   for (const [index, ready] of readiness.entries()) {
     const ryzen = homelabNode('ryzen', {
       machineStatus,
@@ -27,11 +27,11 @@ function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string
       problem: null,
       causes,
     };
-    const next = watchSpells(watching, { ...moment, at: readAt + index * 30_000 });
+    const next = trackPeriods(watching, { ...moment, at: readAt + index * 30_000 });
     watching = next.watching;
     notes.push(...next.ended);
   }
-  const entries = timelineEntries({ notes, nodes: homelabNodes, changes: [], now: readAt + 120_000 });
+  const entries = buildTimelineEntries({ notes, nodes: homelabNodes, changes: [], now: readAt + 120_000 });
   return entries.map(({ kind, nodes, text }) => `${kind} ${nodes[0]?.name}: ${text}`);
 }
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { releases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
-  goesBack,
-  imageChanges,
-  kubernetesTarget,
-  manifestsAfter,
-  unmetConditions,
+  buildManifestsUpdate,
+  isKubernetesDowngrade,
+  listUnmetUpgradeConditions,
+  planImageChanges,
+  resolveKubernetesTarget,
 } from '../../../source/domain/upgrade-k8s/images.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
 
@@ -32,7 +32,7 @@ const pods = (server: string, isReady = true) => [
 describe('the new images', () => {
   it('keep their registry and variant', () => {
     const documents = [kubelet('mirror.lan:5000/kubelet:v1.36.1-fat')];
-    expect(imageChanges(documents, 'worker', { to: 'v1.36.3' })).toEqual([
+    expect(planImageChanges(documents, 'worker', { to: 'v1.36.3' })).toEqual([
       {
         kind: 'v1alpha1',
         name: null,
@@ -48,7 +48,7 @@ describe('the new images', () => {
       name: null,
       value: { image: 'registry.k8s.io/kube-apiserver:v1.36.1' },
     };
-    const changes = imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.1'), own], 'controlplane', {
+    const changes = planImageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.1'), own], 'controlplane', {
       to: 'v1.36.3',
       part: 'kube-apiserver',
     });
@@ -57,14 +57,14 @@ describe('the new images', () => {
 
   it('are set where Talos runs its default, unless that is new enough', () => {
     const documents = [kubelet('ghcr.io/siderolabs/kubelet:v1.36.1')];
-    expect(imageChanges(documents, 'controlplane', { to: 'v1.36.1' })).toEqual([]);
-    expect(imageChanges(documents, 'controlplane', { to: 'v1.36.3' })).toHaveLength(4);
+    expect(planImageChanges(documents, 'controlplane', { to: 'v1.36.1' })).toEqual([]);
+    expect(planImageChanges(documents, 'controlplane', { to: 'v1.36.3' })).toHaveLength(4);
   });
 
   it('follow what runs where the configuration names no version, and only the kubelet has variants', () => {
     const bare = [main({})];
-    const values = (documents: Parameters<typeof imageChanges>[0], running: string | null) => {
-      const changes = imageChanges(documents, 'controlplane', { to: 'v1.36.3' }, running);
+    const values = (documents: Parameters<typeof planImageChanges>[0], running: string | null) => {
+      const changes = planImageChanges(documents, 'controlplane', { to: 'v1.36.3' }, running);
       return 'reason' in changes ? changes.reason : changes.map(({ value }) => value);
     };
     expect(values(bare, 'v1.36.1')).toHaveLength(4);
@@ -84,7 +84,7 @@ describe('the new images', () => {
     [`v1.36.1@sha256:${'a'.repeat(64)}`, /is pinned to a digest/],
     ['latest', /has no version/],
   ])('are refused for %s', (tag, reason) => {
-    const changes = imageChanges([kubelet(`ghcr.io/siderolabs/kubelet:${tag}`)], 'worker', { to: 'v1.36.3' });
+    const changes = planImageChanges([kubelet(`ghcr.io/siderolabs/kubelet:${tag}`)], 'worker', { to: 'v1.36.3' });
     expect(changes).toMatchObject({ reason: expect.stringMatching(reason) });
   });
 });
@@ -94,7 +94,7 @@ describe('a step of an upgrade', () => {
 
   it('is not done while the status is still that of the old container', () => {
     const lacks = (server: string, isReady?: boolean) =>
-      unmetConditions(upgrade, { pods: pods(server, isReady), kubelet: 'v1.36.1' });
+      listUnmetUpgradeConditions(upgrade, { pods: pods(server, isReady), kubelet: 'v1.36.1' });
     expect(lacks('v1.36.1')).toEqual(['kube-apiserver does not run v1.36.3 yet']);
     expect(lacks('v1.36.3', false)).toEqual(['not ready: kube-apiserver-intel']);
     expect(lacks('v1.36.3')).toEqual([]);
@@ -102,7 +102,8 @@ describe('a step of an upgrade', () => {
   });
 
   it('is done with a variant of the kubelet, too', () => {
-    const lacks = (kubelet: string) => unmetConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
+    const lacks = (kubelet: string) =>
+      listUnmetUpgradeConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
     expect(lacks('v1.36.3-fat')).toEqual([]);
     expect(lacks('v1.36.1-fat')).toHaveLength(1);
   });
@@ -120,13 +121,13 @@ describe('the way back to an older patch', () => {
       folder: `ghcr.io/siderolabs/kubelet:${to}`,
       isSecret: false,
     });
-    expect(goesBack([change('v1.36.3', 'v1.36.1')])).toBe(true);
-    expect(goesBack([change('v1.36.1', 'v1.36.3')])).toBe(false);
+    expect(isKubernetesDowngrade([change('v1.36.3', 'v1.36.1')])).toBe(true);
+    expect(isKubernetesDowngrade([change('v1.36.1', 'v1.36.3')])).toBe(false);
   });
 
   it('waits for its own part alone, until the others are taken back', () => {
     const lacks = (scheduler: string) =>
-      unmetConditions(back('kubelet'), {
+      listUnmetUpgradeConditions(back('kubelet'), {
         pods: [pod('kube-scheduler', scheduler, false)],
         kubelet: 'v1.36.1',
       });
@@ -136,25 +137,25 @@ describe('the way back to an older patch', () => {
 });
 
 it('an older patch takes a bad one back', () => {
-  expect(imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' })).toMatchObject([
+  expect(planImageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' })).toMatchObject([
     { value: 'ghcr.io/siderolabs/kubelet:v1.36.1' },
   ]);
 });
 
 describe('the version to upgrade to', () => {
   it('is the newest patch of the minor that runs, or of the one that was typed', () => {
-    expect(kubernetesTarget(null, ['v1.36.1', null, 'v1.36.0'], releases)).toEqual({ to: 'v1.36.6' });
-    expect(kubernetesTarget('1.37', ['v1.36.1'], releases)).toEqual({ to: 'v1.37.3' });
-    expect(kubernetesTarget('1.36.2', [], releases)).toEqual({ to: 'v1.36.2' });
-    expect(kubernetesTarget(null, ['v1.36.9'], releases)).toEqual({ to: 'v1.36.9' });
-    expect(kubernetesTarget('1.99', [], releases)).toHaveProperty('problem');
+    expect(resolveKubernetesTarget(null, ['v1.36.1', null, 'v1.36.0'], builtInReleases)).toEqual({ to: 'v1.36.6' });
+    expect(resolveKubernetesTarget('1.37', ['v1.36.1'], builtInReleases)).toEqual({ to: 'v1.37.3' });
+    expect(resolveKubernetesTarget('1.36.2', [], builtInReleases)).toEqual({ to: 'v1.36.2' });
+    expect(resolveKubernetesTarget(null, ['v1.36.9'], builtInReleases)).toEqual({ to: 'v1.36.9' });
+    expect(resolveKubernetesTarget('1.99', [], builtInReleases)).toHaveProperty('problem');
   });
 });
 
 describe('the command for the manifests', () => {
   it('names the images that are no default, and is missing for a digest', () => {
     const proxy = (image: string) => [main({}, { proxy: { image } })];
-    expect(manifestsAfter(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
+    expect(buildManifestsUpdate(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
       command: [
         ...['upgrade-k8s', '--from', '1.36.3', '--to', '1.36.3', '--upgrade-kubelet=false'],
         '--pre-pull-images=false',
@@ -162,6 +163,6 @@ describe('the command for the manifests', () => {
       ],
     });
     const digest = `registry.k8s.io/kube-proxy:v1.36.1@sha256:${'a'.repeat(64)}`;
-    expect(manifestsAfter(proxy(digest), 'v1.36.3')).toHaveProperty('problem');
+    expect(buildManifestsUpdate(proxy(digest), 'v1.36.3')).toHaveProperty('problem');
   });
 });

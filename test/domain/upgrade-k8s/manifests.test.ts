@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Pending } from '../../../source/domain/drift/node-drift.ts';
-import { releases } from '../../../source/domain/releases.ts';
+import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
 import {
-  imagesOfTalos,
-  manifestLines,
-  manifestsCommand,
-  manifestsFailure,
-  olderImages,
+  describeManifestsFailure,
+  getBootstrapImages,
+  listOutdatedImages,
+  manifestsAdviceLines,
+  planManifestsCommand,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
 import { toActionOutcome } from '../../../source/talosctl/action-client.ts';
 import { toTerminationFailure } from '../../../source/talosctl/runner.ts';
@@ -17,7 +17,7 @@ import { simulate } from '../../helpers/simulate.ts';
 const node = (
   name: string,
   proxy: string,
-  pending: Pending | 'unknown' | null = null,
+  pending: PendingConfigKind | 'unknown' | null = null,
   running: string | null = null,
 ) => ({
   name,
@@ -42,10 +42,10 @@ const inputOf = (
   unread,
   version: 'v1.36.3',
   talosctl,
-  releases,
+  releases: builtInReleases,
   shown: (words: readonly string[]) => `talosctl ${words.join(' ')}`,
 });
-const lines = (...given: Parameters<typeof inputOf>) => manifestLines(inputOf(...given));
+const lines = (...given: Parameters<typeof inputOf>) => manifestsAdviceLines(inputOf(...given));
 
 describe('the manifests after an upgrade of Kubernetes', () => {
   it('have a command that keeps images from other registries, after one that shows what goes', () => {
@@ -96,14 +96,14 @@ describe('the manifests after an upgrade of Kubernetes', () => {
   });
 
   it('are due once Talos brings a newer CoreDNS or Flannel, though kube-proxy is current', () => {
-    const named = imagesOfTalos({
+    const named = getBootstrapImages({
       coreDNSEnabled: true,
       coreDNSImage: 'registry.k8s.io/coredns/coredns:v1.14.6',
       flannelEnabled: true,
       flannelImage: 'ghcr.io/siderolabs/flannel:0.28.9',
     });
     const running = ['mirror.lan/coredns/coredns:v1.14.6', 'ghcr.io/siderolabs/flannel:v0.27.4', updated];
-    const older = olderImages([named, named], running);
+    const older = listOutdatedImages([named, named], running);
     expect(older).toEqual(['Flannel v0.27.4 → 0.28.9']);
     const said = lines([node('intel', updated)], 'v1.14.8', [], false, older);
     expect(said.slice(0, 2)).toEqual([
@@ -111,13 +111,13 @@ describe('the manifests after an upgrade of Kubernetes', () => {
       expect.stringMatching(/can update them now/),
     ]);
     // An upgrade of Talos is not finished, or the network is somebody else's.
-    expect(olderImages([named, []], running)).toEqual([]);
-    expect(olderImages([imagesOfTalos({ flannelEnabled: false, flannelImage: '' })], running)).toEqual([]);
+    expect(listOutdatedImages([named, []], running)).toEqual([]);
+    expect(listOutdatedImages([getBootstrapImages({ flannelEnabled: false, flannelImage: '' })], running)).toEqual([]);
   });
 
   it('are not pruned, also if the version of talosctl is unknown; before 1.13 it has no such flag', () => {
     const command = (talosctl: string | null, talos: string) =>
-      manifestsCommand({ ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos });
+      planManifestsCommand({ ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos });
     expect(command('v1.13.0', 'v1.12.4')).toContain('--manifests-no-prune');
     expect(command(null, 'v1.13.3')).toContain('--manifests-no-prune');
     expect(command('v1.12.4', 'v1.12.4')).toContain('upgrade-k8s');
@@ -145,13 +145,13 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
     actions: [on(name)],
   });
   const end = toActionOutcome({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
-  expect(end.kind === 'refused' && manifestsFailure(end.failure)).toMatch(words);
+  expect(end.kind === 'refused' && describeManifestsFailure(end.failure)).toMatch(words);
 });
 
 it('a talosctl that waits for ever is named as such once its time is up', async () => {
   const lab = { actions: [on('manifests-hang')] };
   expect((await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', lab)).exitCode).toBe('never ends');
-  expect(manifestsFailure(toTerminationFailure('timeout', 1_800_000))).toMatch(
+  expect(describeManifestsFailure(toTerminationFailure('timeout', 1_800_000))).toMatch(
     /lost its connection to Kubernetes.* Run it again/,
   );
 });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { kubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
-import { kubernetesOutlook, outlookLines } from '../../../source/domain/upgrade-k8s/outlook.ts';
+import { builtInKubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
+import { buildKubernetesOverview, kubernetesOverviewLines } from '../../../source/domain/upgrade-k8s/outlook.ts';
 import { releases } from '../../helpers/releases.ts';
 
-const table = { ...releases, kubernetes: kubernetesReleases };
+const table = { ...releases, kubernetes: builtInKubernetesReleases };
 const lines = (talos: (string | null)[], ...kubernetes: (string | null)[]) =>
-  outlookLines(kubernetesOutlook({ talos, kubernetes }, table, Date.parse('2026-12-26')));
+  kubernetesOverviewLines(buildKubernetesOverview({ talos, kubernetes }, table, Date.parse('2026-12-26')));
 
 it('says which version runs, and which minors the oldest Talos allows', () => {
   expect(lines(['v1.14.0', 'v1.13.1'], 'v1.34.1', 'v1.34.1')).toEqual([

@@ -1,11 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { releases } from '../../../source/domain/releases.ts';
-import { lastKnownRemovals, removedText, removedUses } from '../../../source/domain/upgrade-k8s/removals.ts';
-import { removedByMinor } from '../../../source/domain/upgrade-k8s/removed-by-minor.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
+import {
+  describeRemovedFeatureUse,
+  lastMinorWithRemovalData,
+  listRemovedFeatureUses,
+} from '../../../source/domain/upgrade-k8s/removals.ts';
+import { removedFeaturesByMinor } from '../../../source/domain/upgrade-k8s/removed-by-minor.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
-const uses = (text: string, from: string, to: string) => removedUses(documentsOf(text), from, to).map(removedText);
+const uses = (text: string, from: string, to: string) =>
+  listRemovedFeatureUses(documentsOf(text), from, to).map(describeRemovedFeatureUse);
 
 const old = `
 machine:
@@ -80,8 +85,8 @@ manifest: |
   });
 
   it('is known up to the newest Kubernetes of the releases', () => {
-    const stable = releases.releases.filter(({ latest }) => !latest.includes('-'));
-    expect(lastKnownRemovals).toBe(stable.at(-1)?.kubernetesRange?.newest);
+    const stable = builtInReleases.releases.filter(({ latest }) => !latest.includes('-'));
+    expect(lastMinorWithRemovalData).toBe(stable.at(-1)?.kubernetesRange?.newest);
   });
 });
 
@@ -92,7 +97,7 @@ describe('the table of removals', () => {
   const words = (text = '') => text.split(/\s+/).toSorted();
   const flagsGoneIn = (...minors: readonly string[]) =>
     minors
-      .flatMap((minor) => Object.entries(removedByMinor[minor]?.flags ?? {}))
+      .flatMap((minor) => Object.entries(removedFeaturesByMinor[minor]?.flags ?? {}))
       .flatMap(([program, flags]) => words(flags).map((flag) => `${program}: unknown flag: --${flag}`))
       .toSorted();
   const refusedBy = (minor: string) =>
@@ -103,7 +108,7 @@ describe('the table of removals', () => {
   it.each([30, 31, 32, 33, 34])('has exactly what the real programs of 1.%i have lost', (number) => {
     const minor = `1.${number}`;
     const [before, after] = [words(printed[`1.${number - 1}`]?.gates), words(printed[minor]?.gates)];
-    expect(words(removedByMinor[minor]?.gates)).toEqual(before.filter((gate) => !after.includes(gate)));
+    expect(words(removedFeaturesByMinor[minor]?.gates)).toEqual(before.filter((gate) => !after.includes(gate)));
     expect(flagsGoneIn(minor)).toEqual(refusedBy(minor));
   });
 

@@ -3,9 +3,9 @@ import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
   assessApiServerState,
   describeProcessExit,
-  type Readyz,
-  steadyAfter,
-  steadyWait,
+  describeStabilityWait,
+  type ReadyzResult,
+  updateStablePeriod,
 } from '../../../source/domain/upgrade-k8s/serving.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -25,10 +25,10 @@ async function recordedPods(): Promise<readonly StaticPod[]> {
 
 const pods = await recordedPods();
 const restartedAt = Date.parse('2026-12-25T21:32:51Z');
-const silent: Readyz = { kind: 'silent', problem: 'timed out' };
+const silent: ReadyzResult = { kind: 'silent', problem: 'timed out' };
 
 describe('the API server that was "ready" and never served', () => {
-  const kindOf = (readyz: Readyz, more: Partial<Parameters<typeof assessApiServerState>[0]> = {}) =>
+  const kindOf = (readyz: ReadyzResult, more: Partial<Parameters<typeof assessApiServerState>[0]> = {}) =>
     assessApiServerState({ readyz, hasResponded: false, pods, now: restartedAt + 600_000, ...more }).kind;
 
   it('has exited once', () => {
@@ -57,10 +57,10 @@ describe('the API server that was "ready" and never served', () => {
 
 describe('the steady time', () => {
   it('starts again with a restart that no look has seen', () => {
-    const first = steadyAfter(null, pods, 1);
-    expect(steadyAfter(first, pods, 2).since).toBe(1);
+    const first = updateStablePeriod(null, pods, 1);
+    expect(updateStablePeriod(first, pods, 2).since).toBe(1);
     expect(
-      steadyAfter(
+      updateStablePeriod(
         first,
         pods.map((pod) => ({ ...pod, restarts: 2 })),
         2,
@@ -70,12 +70,12 @@ describe('the steady time', () => {
 
   it('is longer if the API server cannot be asked, and says so', () => {
     const unasked = { kind: 'unasked', why: 'timed out' } as const;
-    expect(steadyWait('kube-apiserver', { kind: 'serving' }, 29_000)).toHaveLength(1);
-    expect(steadyWait('kube-apiserver', { kind: 'serving' }, 30_000)).toEqual([]);
-    expect(steadyWait('kube-apiserver', unasked, 119_000)).toEqual([
+    expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 29_000)).toHaveLength(1);
+    expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 30_000)).toEqual([]);
+    expect(describeStabilityWait('kube-apiserver', unasked, 119_000)).toEqual([
       'its API server cannot be checked from here, so its pods must stay ready for 120 s without a restart',
     ]);
-    expect(steadyWait('kube-apiserver', unasked, 120_000)).toEqual([]);
+    expect(describeStabilityWait('kube-apiserver', unasked, 120_000)).toEqual([]);
   });
 });
 

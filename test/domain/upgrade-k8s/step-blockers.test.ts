@@ -1,15 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { type KubernetesPart, kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
-import { type ControlPlaneNow, stepBlockers } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
+import {
+  type ControlPlaneStatus,
+  findKubernetesStepBlockers,
+} from '../../../source/domain/upgrade-k8s/step-blockers.ts';
 
 const down = { kind: 'down', why: '/readyz is not responding' } as const;
 
 function plane(
   name: string,
   version: string,
-  server: ControlPlaneNow['server'] = { kind: 'serving' },
+  server: ControlPlaneStatus['server'] = { kind: 'serving' },
   isReady = true,
-): ControlPlaneNow {
+): ControlPlaneStatus {
   const images = [`registry.k8s.io/kube-apiserver:${version}`];
   const pod = {
     id: `kube-system/kube-apiserver-${name}`,
@@ -22,7 +25,7 @@ function plane(
   return { name, address: name, pods: [pod], server };
 }
 
-const emptyNodeFacts: ControlPlaneNow = {
+const emptyNodeFacts: ControlPlaneStatus = {
   name: 'm1mac',
   address: 'm1mac',
   pods: undefined,
@@ -35,16 +38,16 @@ describe('a step of an upgrade', () => {
   const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
 
   it('never goes back, and skips no minor, whatever the configuration says', () => {
-    expect(stepBlockers(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
+    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
       'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
     ]);
-    expect(stepBlockers(upgrade, [plane('intel', 'v1.34.1')])).toHaveLength(1);
-    expect(stepBlockers(upgrade, [])).toEqual(['no control plane is known']);
+    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.34.1')])).toHaveLength(1);
+    expect(findKubernetesStepBlockers(upgrade, [])).toEqual(['no control plane is known']);
   });
 
   it('does not start while a static pod is not ready or cannot be read', () => {
-    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
-    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), emptyNodeFacts])).toEqual([
+    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
+    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), emptyNodeFacts])).toEqual([
       'not ready on intel: kube-apiserver-intel',
       'the static pods of m1mac cannot be read',
     ]);
@@ -52,18 +55,20 @@ describe('a step of an upgrade', () => {
 
   it('does not follow an API server that is "ready" and does not serve', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
-    expect(stepBlockers(upgrade, all, on('intel'))).toEqual([`the API server of ryzen is not serving: ${down.why}`]);
+    expect(findKubernetesStepBlockers(upgrade, all, on('intel'))).toEqual([
+      `the API server of ryzen is not serving: ${down.why}`,
+    ]);
   });
 
   it('may repair a broken API server with a newer image, and only that one', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.2', down, false), plane('m1mac', 'v1.36.2', down)];
-    expect(stepBlockers(upgrade, all)).toEqual([]);
-    expect(stepBlockers(upgrade, all, on('ryzen'))).toEqual([]);
-    expect(stepBlockers(upgrade, all, on('intel'))).toEqual(restarts);
+    expect(findKubernetesStepBlockers(upgrade, all)).toEqual([]);
+    expect(findKubernetesStepBlockers(upgrade, all, on('ryzen'))).toEqual([]);
+    expect(findKubernetesStepBlockers(upgrade, all, on('intel'))).toEqual(restarts);
   });
 
   it('never makes a kubelet newer than an API server', () => {
-    expect(stepBlockers({ to: 'v1.36.3', part: 'kubelet' }, [plane('intel', 'v1.36.1')])).toEqual([
+    expect(findKubernetesStepBlockers({ to: 'v1.36.3', part: 'kubelet' }, [plane('intel', 'v1.36.1')])).toEqual([
       'the API server of intel does not run v1.36.3, and kubelet must not be newer',
     ]);
   });
@@ -74,16 +79,18 @@ describe('the way back to an older patch', () => {
   const all = [plane('intel', 'v1.36.3'), plane('ryzen', 'v1.36.3', down), plane('m1mac', 'v1.36.3')];
 
   it.each(kubernetesParts)('is open for %s on a broken control plane, and on a worker', (part) => {
-    expect(stepBlockers(back(part), all, on('ryzen'))).toEqual([]);
-    expect(stepBlockers(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
+    expect(findKubernetesStepBlockers(back(part), all, on('ryzen'))).toEqual([]);
+    expect(findKubernetesStepBlockers(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
   });
 
   it('restarts no API server that serves while another is down or unknown', () => {
     for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
-      expect(stepBlockers(back(part), all, on('intel'))).toEqual(restarts);
-      expect(stepBlockers(back(part), [plane('intel', 'v1.36.3'), emptyNodeFacts], on('intel'))).toEqual(restarts);
+      expect(findKubernetesStepBlockers(back(part), all, on('intel'))).toEqual(restarts);
+      expect(findKubernetesStepBlockers(back(part), [plane('intel', 'v1.36.3'), emptyNodeFacts], on('intel'))).toEqual(
+        restarts,
+      );
     }
-    expect(stepBlockers(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
-    expect(stepBlockers(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);
+    expect(findKubernetesStepBlockers(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
+    expect(findKubernetesStepBlockers(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);
   });
 });

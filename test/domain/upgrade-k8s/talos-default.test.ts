@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { type Loaded, loading } from '../../../source/domain/loaded.ts';
+import { type Loaded, loadingState } from '../../../source/domain/loaded.ts';
 import { isControlPlane } from '../../../source/domain/node-facts.ts';
-import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
-import type { MachineConfiguration } from '../../../source/domain/preflight/survey.ts';
+import type { MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
-import { defaultChanges } from '../../../source/domain/upgrade-k8s/talos-default.ts';
+import { findDefaultVersionChanges } from '../../../source/domain/upgrade-k8s/talos-default.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { checkOf, controlPlanes, makeInput, readSurvey, workers } from '../../helpers/plans.ts';
 
@@ -31,12 +31,12 @@ function cluster(planes: number, planeTag: string | null, workerTag: string | nu
 }
 
 const kinds = (input: PlanInput, to: string, ...addresses: readonly string[]) =>
-  defaultChanges(
+  findDefaultVersionChanges(
     input,
     addresses.map((address) => ({ address, to })),
   ).map(({ kind }) => kind);
 const rangeCheck = (input: PlanInput) => checkOf(makePlan(input), 'kubernetes-range');
-const withConfiguration = (configuration: Loaded<MachineConfiguration>) =>
+const withConfiguration = (configuration: Loaded<MachineConfigSummary>) =>
   makeInput({ nodes: controlPlanes(3, facts), choices, survey: { configuration } });
 
 describe('another Talos on nodes without Kubernetes images', () => {
@@ -85,14 +85,14 @@ describe('the plan of an upgrade', () => {
   });
 
   it('waits for the configuration, and only warns if it may not be read', () => {
-    expect(rangeCheck(withConfiguration(loading)).status).toBe('reading');
+    expect(rangeCheck(withConfiguration(loadingState)).status).toBe('reading');
     expect(rangeCheck(withConfiguration(denied)).status).toBe('warning');
   });
 });
 
 it('blocks a rollback that may downgrade Kubernetes, unless that is overridden', () => {
   const findings = (input: PlanInput) =>
-    makePowerPlan(input, { task: { kind: 'rollback' }, addresses: [worker], overrides: [] }).checks.find(
+    buildPowerPlan(input, { task: { kind: 'rollback' }, addresses: [worker], overrides: [] }).checks.find(
       ({ id }) => id === 'configuration',
     )?.findings;
   expect(findings(cluster(3, 'v1.35.4', 'v1.35.4'))).toEqual([]);

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { changesKubernetes } from '../../../source/domain/upgrade-k8s/images.ts';
+import { canChangeKubernetesVersion } from '../../../source/domain/upgrade-k8s/images.ts';
 import {
-  checkVersions,
+  checkVersionChanges,
   findJoinVersionBlocker,
-  type VersionQuestion,
+  type VersionCheckInput,
 } from '../../../source/domain/upgrade-k8s/version-changes.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const kubelet = (tag: string, more = '') =>
   `machine: { kubelet: { image: "ghcr.io/siderolabs/kubelet:${tag}"${more} } }`;
 
-const check = (after: string, more: Partial<VersionQuestion> = {}) =>
-  checkVersions({
+const check = (after: string, more: Partial<VersionCheckInput> = {}) =>
+  checkVersionChanges({
     before: documentsOf(kubelet('v1.34.1')),
     after: documentsOf(after),
     ...{ role: 'controlplane', running: 'v1.34.1', others: ['v1.34.1'], isWanted: true },
@@ -71,7 +71,7 @@ it('a machine joins only with the minor of its cluster', () => {
 
 it('a difference changes Kubernetes if it adds, removes or retags an image', () => {
   const changes = (path: string, folder: unknown, node: unknown) =>
-    changesKubernetes({ kind: 'v1alpha1', name: null, path: path.split('.'), folder, node, isSecret: false });
+    canChangeKubernetesVersion({ kind: 'v1alpha1', name: null, path: path.split('.'), folder, node, isSecret: false });
   const image = 'registry.k8s.io/kube-proxy:v1.34.1';
   expect(changes('cluster.proxy.image', undefined, image)).toBe(true);
   expect(changes('cluster.proxy', { image }, undefined)).toBe(true);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
-  pullCommand,
-  snapshotCommand,
+  buildImagePullArgs,
+  buildSnapshotArgs,
+  buildUpgradeArgs,
   type UpgradeCommandInput,
-  upgradeCommand,
 } from '../../../source/domain/preflight/planned-commands.ts';
 
 const image = 'ghcr.io/siderolabs/installer:v1';
@@ -17,7 +17,7 @@ function line(nodeVersion: string, talosctlVersion: string | null, rest: Partial
     isLegacyForced: false,
   };
   return (
-    upgradeCommand({ ...input, ...rest })
+    buildUpgradeArgs({ ...input, ...rest })
       ?.join(' ')
       .replace(`upgrade --image ${image} `, '') ?? null
   );
@@ -70,6 +70,6 @@ describe('upgradeCommand', () => {
 });
 
 it('knows the commands around it', () => {
-  expect(pullCommand(image)).toEqual(['image', 'pull', '--namespace', 'system', image]);
-  expect(snapshotCommand('etcd-homelab.db')).toEqual(['etcd', 'snapshot', 'etcd-homelab.db']);
+  expect(buildImagePullArgs(image)).toEqual(['image', 'pull', '--namespace', 'system', image]);
+  expect(buildSnapshotArgs('etcd-homelab.db')).toEqual(['etcd', 'snapshot', 'etcd-homelab.db']);
 });

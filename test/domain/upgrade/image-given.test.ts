@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { emptySchematic } from '../../../source/domain/image-reference.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { vanillaSchematicId } from '../../../source/domain/image-reference.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import { denied } from '../../helpers/nodes.ts';
 import { atTarget, choose, other, own, type Runs } from './image-lab.ts';
 
@@ -30,7 +30,7 @@ describe('an image that was given', () => {
     ['that is stock for a stock node', stock, stockImage, { schematicAfter: null, extensionsAfter: 'none', notes: [] }],
     [
       'that is stock for the empty schematic',
-      { schematic: emptySchematic, extensions: [] },
+      { schematic: vanillaSchematicId, extensions: [] },
       stockImage,
       { extensionsAfter: 'none' },
     ],
@@ -78,7 +78,7 @@ describe('an image that was given', () => {
     [
       'drops extensions: the empty schematic',
       {},
-      metal(emptySchematic),
+      metal(vanillaSchematicId),
       ['removes its extensions: amd-ucode 20251125'],
     ],
     [
@@ -135,7 +135,7 @@ describe('an image that was given', () => {
     [
       'does several of these',
       { secureBoot: true, platform: 'aws' },
-      metal(emptySchematic),
+      metal(vanillaSchematicId),
       [
         'removes its extensions: amd-ucode 20251125',
         'changes its platform: aws to metal',
@@ -150,7 +150,7 @@ describe('an image that was given', () => {
 
   it('tells what becomes of the extensions', () => {
     const become = (runs: Runs, image: string) => choose(runs, 'v1.13.9', image).extensionsAfter;
-    expect(become({}, metal(emptySchematic))).toBe('dropped');
+    expect(become({}, metal(vanillaSchematicId))).toBe('dropped');
     expect(become({}, metal(other))).toBe('unknown');
     expect(become({ extensions: [] }, metal(other))).toBe('none');
   });
@@ -238,7 +238,7 @@ describe('an image that was given', () => {
   });
 
   it('is judged only when everything was read', () => {
-    const { image, refusals } = choose({ extensions: loading }, 'v1.13.9', stockImage);
+    const { image, refusals } = choose({ extensions: loadingState }, 'v1.13.9', stockImage);
     expect([image, refusals]).toEqual([null, []]);
   });
 });
@@ -256,16 +256,16 @@ describe('isAtTarget', () => {
     ['another schematic', runs, 'v1.13.9', metal(other), false],
     [
       'extensions of its own on the schematic',
-      { ...runs, schematic: emptySchematic },
+      { ...runs, schematic: vanillaSchematicId },
       'v1.13.9',
-      metal(emptySchematic),
+      metal(vanillaSchematicId),
       false,
     ],
     ['a schematic, where stock is given', runs, 'v1.13.9', stockImage, false],
     ['stock, as given', { ...runs, ...stock }, 'v1.13.9', stockImage, true],
     ['another secure boot flavour', { ...runs, secureBoot: true }, 'v1.13.9', metal(own), false],
     ['a flavour that was not read', { ...runs, secureBoot: denied }, 'v1.13.9', metal(own), null],
-    ['extensions that are being read', { ...runs, extensions: loading }, 'v1.13.9', metal(own), null],
+    ['extensions that are being read', { ...runs, extensions: loadingState }, 'v1.13.9', metal(own), null],
     ['the version of an own build', runs, 'v1.13.9', ownBuild, null],
     ['the version, of what is no image', runs, 'v1.13.9', 'no image', null],
     ['an older version than the image', runs, 'v1.14.0', metal(own, 'v1.14.0'), false],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { emptySchematic } from '../../../source/domain/image-reference.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { vanillaSchematicId } from '../../../source/domain/image-reference.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import { denied } from '../../helpers/nodes.ts';
 import { choose, other, own, type Runs } from './image-lab.ts';
 
@@ -122,11 +122,11 @@ describe('the image of the running schematic', () => {
   });
 
   it('is made of the empty schematic like of any other', () => {
-    const choice = choose({ schematic: emptySchematic, extensions: [] }, 'v1.13.9');
+    const choice = choose({ schematic: vanillaSchematicId, extensions: [] }, 'v1.13.9');
     expect(choice).toMatchObject({
-      image: `factory.talos.dev/metal-installer/${emptySchematic}:v1.13.9`,
+      image: `factory.talos.dev/metal-installer/${vanillaSchematicId}:v1.13.9`,
       how: 'schematic',
-      schematicAfter: emptySchematic,
+      schematicAfter: vanillaSchematicId,
       extensionsAfter: 'none',
       notes: [],
     });
@@ -304,10 +304,10 @@ describe('the stock image', () => {
     ],
   ])('gives way to the empty schematic %s', (_, runs, version, name, notes) => {
     expect(choose({ ...stock, ...runs }, version)).toMatchObject({
-      image: `factory.talos.dev/${name}/${emptySchematic}:${version}`,
+      image: `factory.talos.dev/${name}/${vanillaSchematicId}:${version}`,
       how: 'empty schematic',
       schematicBefore: null,
-      schematicAfter: emptySchematic,
+      schematicAfter: vanillaSchematicId,
       notes,
       refusals: runs.configured?.toString().startsWith('registry.lan') ? [{ key: 'registry' }] : [],
     });
@@ -326,7 +326,7 @@ describe('no image follows', () => {
     ],
     [
       'from extensions on the empty schematic',
-      { schematic: emptySchematic },
+      { schematic: vanillaSchematicId },
       'v1.13.9',
       'runs extensions that are not from an Image Factory schematic (a custom image): amd-ucode 20251125',
     ],
@@ -422,18 +422,18 @@ describe('no image follows', () => {
   });
 
   it.each<[string, Runs]>([
-    ['the extensions', { extensions: loading }],
-    ['the security state', { secureBoot: loading }],
-    ['the machine configuration', { configured: loading }],
-    ['the kernel arguments', { version: 'v1.6.8', kernelArguments: loading }],
-    ['the Image Factory in use', { version: 'v1.14.0', factory: loading }],
+    ['the extensions', { extensions: loadingState }],
+    ['the security state', { secureBoot: loadingState }],
+    ['the machine configuration', { configured: loadingState }],
+    ['the kernel arguments', { version: 'v1.6.8', kernelArguments: loadingState }],
+    ['the Image Factory in use', { version: 'v1.14.0', factory: loadingState }],
   ])('while reading %s, and nothing is refused', (what, runs) => {
     const { image, refusals, notes } = choose(runs, 'v1.14.1');
     expect([image, refusals, notes]).toEqual([null, [], [`reading ${what}`]]);
   });
 
   it('does not wait for what is of no matter', () => {
-    const { image } = choose({ kernelArguments: loading, factory: loading }, 'v1.13.9');
+    const { image } = choose({ kernelArguments: loadingState, factory: loadingState }, 'v1.13.9');
     expect(image).toBe(`factory.talos.dev/metal-installer/${own}:v1.13.9`);
   });
 });

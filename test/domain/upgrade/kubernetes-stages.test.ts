@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { releases } from '../../../source/domain/releases.ts';
-import { commandsFor, stagesTo } from '../../../source/domain/upgrade-k8s/path.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
+import { listStageCommands, planUpgradeStages } from '../../../source/domain/upgrade-k8s/path.ts';
 
 const way = (target: string, talos: string, ...kubernetes: readonly (string | null)[]): readonly string[] =>
-  stagesTo(target, { talos: [null, talos], kubernetes }, releases).map(({ kind, to }) => `${kind} ${to}`);
+  planUpgradeStages(target, { talos: [null, talos], kubernetes }, builtInReleases).map(
+    ({ kind, to }) => `${kind} ${to}`,
+  );
 
 describe('the way to a version of Kubernetes', () => {
   it('goes minor by minor, and through the Talos upgrades in between', () => {
@@ -35,12 +37,12 @@ describe('the way to a version of Kubernetes', () => {
   });
 
   it('has the commands up to the next upgrade of Kubernetes', () => {
-    const stages = stagesTo('v1.37.1', { talos: ['v1.12.4'], kubernetes: ['v1.34.1'] }, releases);
-    expect(commandsFor(stages, 'v1.37.1')).toEqual(['talos-tui upgrade-k8s --to v1.37.1']);
-    expect(commandsFor(stages.slice(1), 'v1.37.1')).toEqual([
+    const stages = planUpgradeStages('v1.37.1', { talos: ['v1.12.4'], kubernetes: ['v1.34.1'] }, builtInReleases);
+    expect(listStageCommands(stages, 'v1.37.1')).toEqual(['talos-tui upgrade-k8s --to v1.37.1']);
+    expect(listStageCommands(stages.slice(1), 'v1.37.1')).toEqual([
       'talos-tui upgrade --to v1.13.14',
       'talos-tui upgrade-k8s --to v1.37.1',
     ]);
-    expect(commandsFor([], 'v1.37.1')).toEqual([]);
+    expect(listStageCommands([], 'v1.37.1')).toEqual([]);
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loading } from '../../../source/domain/loaded.ts';
-import { newNode } from '../../../source/domain/node.ts';
-import { checkIds, type Plan } from '../../../source/domain/preflight/plan.ts';
-import { initialSurvey } from '../../../source/domain/preflight/survey.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import { createNodeRecord } from '../../../source/domain/node.ts';
+import { checkIds, type UpgradePlan } from '../../../source/domain/preflight/plan.ts';
+import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, ok } from '../../helpers/nodes.ts';
 import {
@@ -16,15 +16,15 @@ import {
   workers,
 } from '../../helpers/plans.ts';
 
-const planOf = (options: InputOptions = {}): Plan => makePlan(makeInput(options));
+const planOf = (options: InputOptions = {}): UpgradePlan => makePlan(makeInput(options));
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
-const namesIn = (plan: Plan, part: string): readonly string[] =>
+const namesIn = (plan: UpgradePlan, part: string): readonly string[] =>
   plan.nodes.filter((node) => node.part === part).map(({ name }) => name);
 
 /** The words of all commands, each in a line, with the node it runs on. */
-const linesOf = ({ steps }: Plan): readonly string[] =>
+const linesOf = ({ steps }: UpgradePlan): readonly string[] =>
   steps.flatMap(({ title, commands }) => [
     `# ${title}`,
     ...commands.map(
@@ -117,15 +117,15 @@ describe('between two nodes', () => {
 
 describe('what is still being read', () => {
   it('is reading while nothing has been read', () => {
-    const survey = initialSurvey([{ path: 'talosctl', minor: null }]);
-    const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((address) => newNode(address, ['talosconfig']));
+    const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
+    const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((address) => createNodeRecord(address, ['talosconfig']));
     const plan = makePlan({ ...makeInput({ nodes }), survey });
     expect(plan.verdict).toBe('reading');
     expect(plan.steps).toEqual([]);
   });
 
   it('is reading while the survey has only begun', () => {
-    const plan = makePlan({ ...makeInput(), survey: initialSurvey([{ path: 'talosctl', minor: null }]) });
+    const plan = makePlan({ ...makeInput(), survey: createEmptySurvey([{ path: 'talosctl', minor: null }]) });
     expect(plan.verdict).toBe('reading');
     expect(checkOf(plan, 'talosctl')).toMatchObject({
       status: 'reading',
@@ -134,7 +134,7 @@ describe('what is still being read', () => {
   });
 
   it('is blocked by what is known already', () => {
-    const survey = initialSurvey([{ path: 'talosctl', minor: null }]);
+    const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
     expect(makePlan({ ...makeInput({ nodes }), survey }).verdict).toBe('blocked');
   });
@@ -235,7 +235,7 @@ describe('the list of etcd members', () => {
   });
 
   it('is waited for', () => {
-    const plan = planOf({ nodes, etcd: summarizeEtcd(nodes, loading) });
+    const plan = planOf({ nodes, etcd: summarizeEtcd(nodes, loadingState) });
     expect(plan.verdict).toBe('reading');
   });
 });
@@ -259,7 +259,7 @@ it('skips checks without a node to upgrade', () => {
 });
 
 it('tells of a silent node once why, and elsewhere in short that it is not responding', () => {
-  const silent = homelabNode('m1mac', { services: loading }, { contact: failingContact(2) });
+  const silent = homelabNode('m1mac', { services: loadingState }, { contact: failingContact(2) });
   const plan = planOf({ nodes: [homelabNode('ryzen'), homelabNode('intel'), silent] });
   const about = plan.checks.flatMap(({ id, findings }) =>
     findings.filter(({ reason }) => reason.includes('no route to host')).map(() => id),
@@ -290,7 +290,7 @@ describe('another image of the version that runs', () => {
   });
 
   it('waits for what tells whether a node runs it', () => {
-    const nodes = [homelabNode('ryzen', { extensions: loading })];
+    const nodes = [homelabNode('ryzen', { extensions: loadingState })];
     const plan = planOf({ nodes, choices: { target } });
     expect(namesIn(plan, 'not known')).toEqual(['ryzen']);
     expect(plan.verdict).toBe('reading');
@@ -494,7 +494,7 @@ describe('clusters of every size', () => {
 });
 
 it('uses what was surveyed of each node', () => {
-  const surveys = { '10.0.0.2': readSurvey({ configuration: loading }) };
+  const surveys = { '10.0.0.2': readSurvey({ configuration: loadingState }) };
   const plan = planOf({ nodes: controlPlanes(3), surveys });
   expect(plan.verdict).toBe('reading');
   expect(plan.nodes.filter(({ command }) => command === null).map(({ name }) => name)).toEqual(['cp-2']);

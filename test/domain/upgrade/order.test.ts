@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { Role } from '../../../source/domain/node.ts';
+import type { NodeRole } from '../../../source/domain/node.ts';
 import { orderNodes } from '../../../source/domain/preflight/order.ts';
-import type { Choices } from '../../../source/domain/preflight/plan.ts';
+import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { denied, makeNode } from '../../helpers/nodes.ts';
 
 /** c1 is a control plane, w1 a worker, u1 a node of which the role is not known. */
 function nodeOf(name: string) {
-  const roles: Readonly<Record<string, Role>> = { c: 'controlplane', w: 'worker' };
+  const roles: Readonly<Record<string, NodeRole>> = { c: 'controlplane', w: 'worker' };
   const role = roles[name[0] ?? ''];
   return makeNode(name, { machineType: role ?? denied });
 }
 
-function orderOf(names: string, leaderAddress: string | null, choices: Partial<Choices> = {}) {
+function orderOf(names: string, leaderAddress: string | null, choices: Partial<UpgradeChoices> = {}) {
   const nodes = names === '' ? [] : names.split(' ').map(nodeOf);
   const question = { order: 'controlplanes-first', sequence: [], canary: null, ...choices } as const;
   return orderNodes({ nodes, leaderAddress, choices: question }).map(({ address, place }) =>

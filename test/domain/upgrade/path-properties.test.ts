@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { getMinorVersion, minorAfter, minorDistance } from '../../../source/domain/minors.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/minors.ts';
 import { findRelease } from '../../../source/domain/releases.ts';
-import { computePath } from '../../../source/domain/upgrade/path.ts';
+import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { compareVersions } from '../../../source/domain/versions.ts';
 import { releases } from '../../helpers/releases.ts';
 
@@ -29,7 +29,7 @@ const cases: fc.Arbitrary<Case> = fc
   .map(({ source, goal, talosPatches, targetPatch, kubernetes, kubernetesPatches }) => {
     const running = minors[Math.min(source, goal)] ?? '';
     const range = findRelease(releases, running)?.kubernetesRange;
-    const kubernetesMinor = minorAfter(range?.oldest ?? '', kubernetes) ?? '';
+    const kubernetesMinor = getNextMinor(range?.oldest ?? '', kubernetes) ?? '';
     return {
       talosVersions: talosPatches.map((patch) => `v${running}.${patch}`),
       kubernetesVersions: kubernetesPatches.map((patch) => `v${kubernetesMinor}.${patch}`),
@@ -39,13 +39,13 @@ const cases: fc.Arbitrary<Case> = fc
 
 /** Walks the steps as a run would, and holds every one of them against the rules. */
 function walk({ talosVersions, kubernetesVersions, target }: Case): void {
-  const path = computePath({ talosVersions, kubernetesVersions, target, releases });
+  const path = computeUpgradePath({ talosVersions, kubernetesVersions, target, releases });
   let [talos = ''] = [...talosVersions].sort(compareVersions);
   let [kubernetes = ''] = [...kubernetesVersions].sort(compareVersions);
   for (const step of path.steps) {
     if (step.kind === 'talos') {
       expect(step.from).toBe(talos);
-      const distance = minorDistance(minorOfKnown(talos), minorOfKnown(step.to));
+      const distance = getMinorDistance(minorOfKnown(talos), minorOfKnown(step.to));
       expect([0, 1]).toContain(distance);
       // Another minor is left only from its latest patch, as far as the table knows it.
       const latest = findRelease(releases, talos)?.latest ?? '';
@@ -53,12 +53,12 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
       talos = step.to;
     } else {
       expect(step.from).toBe(kubernetes);
-      expect(minorDistance(minorOfKnown(kubernetes), minorOfKnown(step.to))).toBe(1);
+      expect(getMinorDistance(minorOfKnown(kubernetes), minorOfKnown(step.to))).toBe(1);
       kubernetes = step.to;
     }
     const range = findRelease(releases, talos)?.kubernetesRange;
-    expect(minorDistance(range?.oldest ?? '', minorOfKnown(kubernetes))).toBeGreaterThanOrEqual(0);
-    expect(minorDistance(minorOfKnown(kubernetes), range?.newest ?? '')).toBeGreaterThanOrEqual(0);
+    expect(getMinorDistance(range?.oldest ?? '', minorOfKnown(kubernetes))).toBeGreaterThanOrEqual(0);
+    expect(getMinorDistance(minorOfKnown(kubernetes), range?.newest ?? '')).toBeGreaterThanOrEqual(0);
   }
   expect(talos).toBe(target);
   expect(path.problems.filter(({ status }) => status === 'blocked')).toEqual([]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { UpgradePath } from '../../../source/domain/preflight/plan.ts';
-import { extendReleases, releases as known } from '../../../source/domain/releases.ts';
-import { computePath } from '../../../source/domain/upgrade/path.ts';
+import { builtInReleases, extendReleases } from '../../../source/domain/releases.ts';
+import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { releases } from '../../helpers/releases.ts';
 
 interface Question {
@@ -12,7 +12,7 @@ interface Question {
 }
 
 const pathOf = ({ talos, kubernetes = ['v1.34.1'], target, table = releases }: Question): UpgradePath =>
-  computePath({ talosVersions: talos, kubernetesVersions: kubernetes, target, releases: table });
+  computeUpgradePath({ talosVersions: talos, kubernetesVersions: kubernetes, target, releases: table });
 
 const stepsOf = (path: UpgradePath) =>
   path.steps.map((step) => (step.kind === 'talos' ? `Talos ${step.to}` : `Kubernetes ${step.to}`));
@@ -323,7 +323,7 @@ describe('mixed versions', () => {
 });
 
 describe('the path to Talos 1.15', () => {
-  const table = extendReleases(known, [{ minor: '1.15', latest: 'v1.15.0' }]);
+  const table = extendReleases(builtInReleases, [{ minor: '1.15', latest: 'v1.15.0' }]);
   const steps = (talos: string, kubernetes: string) =>
     stepsOf(pathOf({ talos: [talos], kubernetes: [kubernetes], target: 'v1.15.0', table }));
 

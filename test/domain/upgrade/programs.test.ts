@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
-import { getVersionSkew, programFor } from '../../../source/domain/preflight/planned-commands.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import { chooseTalosctl, getVersionSkew } from '../../../source/domain/preflight/planned-commands.ts';
 import type { TalosctlProgram } from '../../../source/domain/preflight/survey.ts';
 import { ok } from '../../helpers/nodes.ts';
 
 const program = (path: string, minor: string | null, version: string | null): TalosctlProgram => ({
   path,
   minor,
-  version: version === null ? loading : ok(version),
+  version: version === null ? loadingState : ok(version),
 });
 
 const programs = [
@@ -25,12 +25,12 @@ describe('the talosctl for a node', () => {
     [null, 'talosctl'],
     ['not a version', 'talosctl'],
   ])('%s is %s', (version, path) => {
-    expect(programFor(version, programs).path).toBe(path);
+    expect(chooseTalosctl(version, programs).path).toBe(path);
   });
 
   it('is the first where each is for a minor, and never none', () => {
-    expect(programFor('v1.13.1', programs.slice(1)).path).toBe('/opt/talosctl-1.9');
-    expect(() => programFor('v1.13.1', [])).toThrow(RangeError);
+    expect(chooseTalosctl('v1.13.1', programs.slice(1)).path).toBe('/opt/talosctl-1.9');
+    expect(() => chooseTalosctl('v1.13.1', [])).toThrow(RangeError);
   });
 });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { extendReleases } from '../../../source/domain/releases.ts';
-import { defaultTarget, targetsFor } from '../../../source/domain/upgrade/targets.ts';
+import { chooseDefaultTarget, suggestTargets } from '../../../source/domain/upgrade/targets.ts';
 import { releases } from '../../helpers/releases.ts';
 
 const offered = (versions: readonly (string | null)[], table = releases) =>
-  targetsFor(versions, table).map(
+  suggestTargets(versions, table).map(
     ({ version, steps, isNewestStable, note }) => `${version}, ${steps}, ${note}${isNewestStable ? ', newest' : ''}`,
   );
 
@@ -16,7 +16,7 @@ describe('the target where none is named', () => {
     [['v1.13.12', 'v1.13.9'], { version: 'v1.13.12', isNewer: false }],
     [[null], null],
   ])('for %j is %j', (versions, expected) => {
-    expect(defaultTarget(versions, releases)).toEqual(expected);
+    expect(chooseDefaultTarget(versions, releases)).toEqual(expected);
   });
 });
 

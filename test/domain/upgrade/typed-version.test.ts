@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { typedVersion } from '../../../source/domain/releases.ts';
+import { parseVersionInput } from '../../../source/domain/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
 describe('a version as it was typed', () => {
@@ -18,6 +18,6 @@ describe('a version as it was typed', () => {
     ['latest', 'no version'],
     ['ghcr.io/siderolabs/installer:v1.13.9', 'no version'],
   ])('%j', (text, expected) => {
-    expect(typedVersion(text, releases)).toEqual(expected);
+    expect(parseVersionInput(text, releases)).toEqual(expected);
   });
 });

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { latestStable, releases } from '../../../source/domain/releases.ts';
+import { builtInReleases, findLatestStablePatch } from '../../../source/domain/releases.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
 import { driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 import { closeRunPractices } from '../../helpers/run-practice.ts';
@@ -7,8 +7,8 @@ import { closeRunPractices } from '../../helpers/run-practice.ts';
 afterAll(closeRunPractices);
 
 it('goes from the latest 1.13 to 1.14 by its minor alone, through talosctl 1.13', async () => {
-  const talosVersion = latestStable(releases, '1.13') ?? '';
-  const target = latestStable(releases, '1.14') ?? '';
+  const talosVersion = findLatestStablePatch(builtInReleases, '1.13') ?? '';
+  const target = findLatestStablePatch(builtInReleases, '1.14') ?? '';
   const nodes = homelab(Date.now()).nodes.map((node) => ({ ...node, talosVersion }));
   const run = await driveRun({
     pace: 0.05,

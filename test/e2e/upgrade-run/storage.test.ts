@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import type { Plan } from '../../../source/domain/preflight/plan.ts';
+import type { UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { actionReader, readScenario } from '../../../source/simulator/folder.ts';
 import { operatorsAt } from '../../../source/simulator/storage/replay.ts';
 import { worldAt } from '../../../source/simulator/world.ts';
@@ -87,7 +87,7 @@ it.concurrent('still waits for a hanging rebuild after kill -9, and reports its 
 async function blockersWith(...faults: readonly string[]) {
   const lab = await openRunPractice({ ...withStorage, faults });
   const { exitCode, stdout } = await lab.run(...upgrade, '--dry-run', '--json');
-  const { checks }: Pick<Plan, 'checks'> = JSON.parse(stdout);
+  const { checks }: Pick<UpgradePlan, 'checks'> = JSON.parse(stdout);
   expect(exitCode).toBe(1);
   return checks.flatMap(({ id, findings }) =>
     findings.filter(({ status }) => status === 'blocked').map(({ reason, remedy }) => `${id}: ${reason}; ${remedy}`),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
-import { hasProblems } from '../../../source/domain/convert/conversion.ts';
-import { conversionLines, warningLines } from '../../../source/domain/convert/lines.ts';
+import { hasConversionProblems } from '../../../source/domain/convert/conversion.ts';
+import { conversionLines, conversionWarningLines } from '../../../source/domain/convert/lines.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
 import type { ProgramRunner } from '../../../source/talosctl/child.ts';
@@ -56,7 +56,7 @@ it('writes nothing for a machine that was invalid before, and does not call that
   copy = copyOf('whole-configurations');
   const { moves, stays, text, shown } = await convertedWith(() => wrong, ['sysctls']);
   expect(shown.machines).toContainEqual({ name: 'ryzen', refused: 'something is wrong', unchecked: null });
-  expect(hasProblems(shown)).toBe(true);
+  expect(hasConversionProblems(shown)).toBe(true);
   expect(moves).toEqual([]);
   expect(stays.sysctls).toBe(
     'talosctl refuses the configuration of ryzen even before the conversion: something is wrong',
@@ -71,7 +71,7 @@ it('says that nothing is proved with an older talosctl, even if that accepts the
   const unknown = '"KubeletConfig" "v1alpha1": not registered';
   const { shown, moves } = await convertedWith((text) => (text.includes('KubeletConfig') ? unknown : null), ['time']);
   expect(moves).toEqual(['time']);
-  expect(warningLines(shown)[0]).toMatch(/^! Nothing was validated for .*ryzen/);
+  expect(conversionWarningLines(shown)[0]).toMatch(/^! Nothing was validated for .*ryzen/);
 });
 
 it('asks to rewrite a JSON patch, and writes nothing that would break it', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openText } from '../../../source/domain/drift/open-values.ts';
+import { placeholderMarker } from '../../../source/domain/drift/open-values.ts';
 import type { TemplateValue } from '../../../source/folder/forms/conditions.ts';
 import { fillTemplate, fillVariables } from '../../../source/folder/forms/fill.ts';
 
@@ -32,7 +32,7 @@ disk: {{ .Node.Data.disk | quote }}`;
     '',
     '',
     'host: ryzen',
-    `disk: ${openText}`,
+    `disk: ${placeholderMarker}`,
   ]);
   expect(filled?.left).toContain('key: secret');
 });
@@ -91,12 +91,14 @@ it.each([
   ['{% if OTHER %}\na\n{% elif ZONE %}\nb\n{% else %}\nc\n{% endif %}', '', 'a b'],
   ['{% for x in y %}\n{% if ZONE %}\na\n{% endif %}\n{% else %}\nb\n{% endfor %}', '', 'a b'],
   ['{% set x = "a" %}{% if EMPTY %}{% set x = "b" %}{% endif %}{{ x }}', 'a', ''],
-  ['{% set x = "a" %}{% if OTHER %}{% set x = "b" %}{% endif %}{{ x }}', openText, ''],
-  ['disk: /dev/{% if OTHER %}sda{% endif %}', `disk: /dev/${openText}`, 'sda'],
-  ['text: |\n  a\n{% if ZONE %}\n  b\n{% endif %}', `text: | a ${openText} b`, ''],
+  ['{% set x = "a" %}{% if OTHER %}{% set x = "b" %}{% endif %}{{ x }}', placeholderMarker, ''],
+  ['disk: /dev/{% if OTHER %}sda{% endif %}', `disk: /dev/${placeholderMarker}`, 'sda'],
+  ['text: |\n  a\n{% if ZONE %}\n  b\n{% endif %}', `text: | a ${placeholderMarker} b`, ''],
   ['text: |\n  a\n{% if ZONE %}\nb: c\n{% endif %}', 'text: | a b: c', ''],
 ])('%j gives %j, and perhaps %j', (text, ...words) => expect(wordsOf(text)).toEqual(words));
 
 it('two dollars are one, and an unknown variable is open', () => {
-  expect(fillVariables(`$$patch: \${A} $B \${C:-x}`, new Map([['A', '1']]))).toBe(`$patch: 1 ${openText} ${openText}`);
+  expect(fillVariables(`$$patch: \${A} $B \${C:-x}`, new Map([['A', '1']]))).toBe(
+    `$patch: 1 ${placeholderMarker} ${placeholderMarker}`,
+  );
 });

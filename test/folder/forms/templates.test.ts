@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { valueAt } from '../../../source/domain/drift/facts-of.ts';
-import { withLayers } from '../../../source/domain/drift/layers.ts';
+import { getDocumentValue } from '../../../source/domain/drift/facts-of.ts';
+import { withPatchLayers } from '../../../source/domain/drift/layers.ts';
 import type { FolderNodeEntry } from '../../../source/folder/forms/form.ts';
 import { parseToolFolder } from '../../../source/folder/forms/registry.ts';
 
@@ -17,11 +17,11 @@ const typed = (role: string): string => `machine:\n  type: ${role}\n`;
 const read = (files: Readonly<Record<string, string>>) => parseToolFolder(new Map(Object.entries(files)));
 
 function schedules({ layers }: FolderNodeEntry): unknown {
-  const documents = withLayers(
+  const documents = withPatchLayers(
     [],
     layers.map((layer) => layer.documents),
   );
-  return valueAt(documents, 'v1alpha1', 'cluster', 'allowSchedulingOnControlPlanes');
+  return getDocumentValue(documents, 'v1alpha1', 'cluster', 'allowSchedulingOnControlPlanes');
 }
 
 it.each(['ENV.IS_CONTROLPLANE', 'ENV.IS_CONTROLLER == "true"', "machinetype != 'worker'", 'not is_worker'])(

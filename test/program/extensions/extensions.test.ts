@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
 import { text as bodyOf } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
-import { schematicText } from '../../../source/domain/deploy/extensions.ts';
-import type { Proposal } from '../../../source/domain/extensions/proposal.ts';
-import type { Extensions } from '../../../source/domain/node.ts';
+import { formatSchematicYaml } from '../../../source/domain/deploy/extensions.ts';
+import type { SchematicProposal } from '../../../source/domain/extensions/proposal.ts';
+import type { NodeExtensions } from '../../../source/domain/node.ts';
 import { openExtensions, typedEdit } from '../../../source/program/extensions/extensions.ts';
 import { downloader } from '../../../source/program/releases/download.ts';
 import { addExtension } from '../../helpers/extensions.ts';
@@ -13,10 +13,10 @@ import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 
 const idOf = (text: string) => createHash('sha256').update(text).digest('hex');
 const running = 'customization:\n    extraKernelArgs:\n        - nomodeset\n';
-const wanted = schematicText(['siderolabs/zfs'], running);
+const wanted = formatSchematicYaml(['siderolabs/zfs'], running);
 const listPath = '/version/v1.13.1/extensions/official';
 
-const nodeWith = (more: Partial<Extensions> = { contents: running }) =>
+const nodeWith = (more: Partial<NodeExtensions> = { contents: running }) =>
   makeNode('192.168.1.101', {
     hostname: 'ryzen',
     extensions: { schematic: idOf(running), list: [], ...more },
@@ -65,7 +65,7 @@ describe('the running schematic', () => {
 describe('sending', () => {
   async function send(reply: Reply, timeoutMs?: number) {
     const { source } = await open({ '/schematics': reply }, timeoutMs);
-    const sent = await source.send((await source.propose([nodeWith()])) as Proposal);
+    const sent = await source.send((await source.propose([nodeWith()])) as SchematicProposal);
     return sent?.schematics[0]?.to ?? source.getState().problem;
   }
 
@@ -92,13 +92,13 @@ describe('sending', () => {
     const source = openExtensions({ url: 'https://factory.talos.dev', download: () => expect.unreachable() });
     source.mark([addExtension('zfs')]);
     const proposal = await source.propose([nodeWith({ contents: running, factory: 'factory.lan' })]);
-    expect(await source.send(proposal as Proposal)).toBeNull();
+    expect(await source.send(proposal as SchematicProposal)).toBeNull();
     expect(source.getState().problem).toContain('set upgrade.imageFactory');
   });
 
   it('has no result once the page was closed', async () => {
     const { source } = await open({ '/schematics': stores() });
-    const sent = source.send((await source.propose([nodeWith()])) as Proposal);
+    const sent = source.send((await source.propose([nodeWith()])) as SchematicProposal);
     source.close();
     expect([await sent, source.getState().problem]).toEqual([null, null]);
   });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { armor, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import {
@@ -66,7 +66,7 @@ const open = (typed: string, ageIdentity: string | null = null) =>
   );
 
 it('a job with the role os:etcd:backup names its files like an admin', () => {
-  const store = storeOf({ context: 'etcd:backup@homelab', clusterName: loading });
+  const store = storeOf({ context: 'etcd:backup@homelab', clusterName: loadingState });
   expect(clusterIn(store)).toMatchObject({ name: 'homelab', key: clusterIn(storeOf()).key });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
 import { loadClusterIdIntoSurvey, openOnce } from '../../../source/program/run/unfinished-run.ts';
 import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -21,7 +21,7 @@ it('the cluster ID is asked of the next node if the first refuses to tell it', a
   };
   await loadClusterIdIntoSurvey(engine as unknown as Parameters<typeof loadClusterIdIntoSurvey>[0]);
   expect(asked).toEqual(['192.168.1.101', '192.168.1.102']);
-  expect(lastValue(surveyStore.getState().cluster.clusterId)).toBe('the id');
+  expect(getLastValue(surveyStore.getState().cluster.clusterId)).toBe('the id');
 });
 
 it('opens an unfinished run as soon as a node tells the cluster ID, though none did at first', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Difference } from '../../../source/domain/drift/difference.ts';
+import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import { createEmptyEntry } from '../../../source/folder/whole.ts';
 import { inFolder } from '../../../source/program/upgrade-k8s/checks.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
@@ -11,7 +11,7 @@ it('a removed flag in the folder is named once, with its files: the next apply w
     {
       ...createEmptyEntry({ file: 'intel.yaml' }),
       documents: old,
-      locate: ({ path }: Difference) => ({ file: 'intel.yaml', line: path.length }),
+      locate: ({ path }: ConfigDifference) => ({ file: 'intel.yaml', line: path.length }),
     },
     createEmptyEntry({ file: 'patches/all.yaml', layers: [old, old] }),
   ];

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { triesUntilUnhealthy } from '../../../source/domain/node.ts';
-import { noChoices } from '../../../source/domain/preflight/plan.ts';
+import { failureThreshold } from '../../../source/domain/node.ts';
+import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { typedChoices } from '../../../source/program/upgrade/choices.ts';
 import { isSettled } from '../../../source/state/settled.ts';
@@ -14,7 +14,7 @@ const typed = { nodes: [], leaveOut: [], canary: null, order: null };
 /** Nothing more is waited for: none responds. */
 const nodes = homelabNodes.map((node) => ({
   ...node,
-  contact: { ...node.contact, state: 'failing' as const, failures: triesUntilUnhealthy },
+  contact: { ...node.contact, state: 'failing' as const, failures: failureThreshold },
 }));
 
 /** A cluster whose last node only Kubernetes lists. */
@@ -36,7 +36,7 @@ it('leaves out the nodes that only Kubernetes lists, too', async () => {
 it('waits for nothing where no node was typed', async () => {
   const { engine, read } = setUp();
   expect(await typedChoices(engine, target, typed, configured)).toMatchObject({
-    leftOut: noChoices.leftOut,
+    leftOut: defaultUpgradeChoices.leftOut,
     drainTimeout: 120,
   });
   expect(read).not.toHaveBeenCalled();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { deathUnconfirmed, stillReady } from '../../../source/domain/actions/dead-machine.ts';
+import { deathUnconfirmedMessage, stillReadyMessage } from '../../../source/domain/actions/dead-machine.ts';
 import { update } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen } from '../../domain/actions/lab.ts';
@@ -152,7 +152,7 @@ describe('remove a member', () => {
       const { lab, request } = await labWithSilentMember();
       lab.listNodes.mockResolvedValue([object]);
       lab.actions.begin(request);
-      expect((await lab.until('failed')).plan.steps[0]?.blocked).toEqual([stillReady('m1mac')]);
+      expect((await lab.until('failed')).plan.steps[0]?.blocked).toEqual([stillReadyMessage('m1mac')]);
       expect(lab.changes).toEqual([]);
     },
   );
@@ -163,7 +163,7 @@ describe('remove a member', () => {
     const { ticket } = await lab.until('confirming');
     lab.listNodes.mockResolvedValue([readyNode]);
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toBe(stillReady('m1mac'));
+    expect((await lab.until('failed')).progress[0]?.words).toBe(stillReadyMessage('m1mac'));
     expect(lab.changes).toEqual([]);
   });
 
@@ -171,7 +171,9 @@ describe('remove a member', () => {
     const { lab, request } = await labWithSilentMember();
     lab.listNodes.mockRejectedValue(new AppError('timeout', 'timed out'));
     lab.actions.begin(request);
-    expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(deathUnconfirmed('m1mac', 'timed out'));
+    expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(
+      deathUnconfirmedMessage('m1mac', 'timed out'),
+    );
   });
 
   it('not one that answers where etcd lists it, though the live view asks an old address', async () => {

@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
-import type { ActionProgress, ActionRequest, ActionState } from '../../../source/domain/actions/types.ts';
-import type { Choices } from '../../../source/domain/preflight/plan.ts';
+import type { ActionRequest, ActionState, ActionStepProgress } from '../../../source/domain/actions/types.ts';
+import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { type Actions, createActions } from '../../../source/state/actions/actions.ts';
 import { type ActionOptions, actionLimits } from '../../../source/state/actions/options.ts';
 import type { AuditEntry } from '../../../source/state/audit.ts';
@@ -14,7 +14,7 @@ import { callText } from '../../helpers/fake-runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
 import { releases } from '../../helpers/releases.ts';
 
-const choices: Choices = {
+const choices: UpgradeChoices = {
   target: { version: null, image: null },
   order: 'controlplanes-first',
   sequence: [],
@@ -44,7 +44,7 @@ export interface ActionsLab extends FeedLab {
   noteProblem: Error | null;
   getBusyReason: (address: string) => string | null;
   /** The clock goes on until the step whose turn it is stands so; or the request is over. */
-  until(state: ActionProgress['state'] | 'over', longestMs?: number): Promise<ActionState>;
+  until(state: ActionStepProgress['state'] | 'over', longestMs?: number): Promise<ActionState>;
   /** Begins, and answers every question with its word, until it is over. */
   complete(request: ActionRequest): Promise<ActionState>;
   request(): ActionState;

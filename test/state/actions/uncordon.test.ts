@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { cordonPatch } from '../../../source/domain/kubernetes-nodes.ts';
+import { buildCordonPatch } from '../../../source/domain/kubernetes-nodes.ts';
 import { updateSurvey } from '../../../source/state/preflight/survey-store.ts';
 import { type ActionsLab, startActionsLab, wordsOf } from './lab.ts';
 
@@ -8,7 +8,7 @@ afterEach(() => vi.useRealTimers());
 
 const address = '192.168.1.102';
 const request = { kind: 'uncordon', addresses: [address] } as const;
-const what = `PATCH /api/v1/nodes/intel ${JSON.stringify(cordonPatch(false))}`;
+const what = `PATCH /api/v1/nodes/intel ${JSON.stringify(buildCordonPatch(false))}`;
 
 /** intel is cordoned; whether by a run of ours is what the survey says. */
 async function startLab(ownCordons: readonly string[]): Promise<ActionsLab> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Deletion, Difference } from '../../../source/domain/drift/difference.ts';
+import type { ConfigDeletion, ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
 import { type Kept, matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
@@ -77,7 +77,7 @@ describe('the configuration of the folder for a node', () => {
     const wanted = own.replace('"60"', '"10"').replace('    token: FAKE-SECRET.a\n', '');
     const labelled = own.replace('    sysctls:', '    nodeLabels:\n        gpu: i915\n    sysctls:');
     const reading = folder(entry(wanted));
-    const make = (removes: boolean, deletes: Deletion[] = []) =>
+    const make = (removes: boolean, deletes: ConfigDeletion[] = []) =>
       textFromFolder({
         folder: matchFolder({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
         ...{ node, there: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
@@ -100,7 +100,8 @@ describe('the configuration of the folder for a node', () => {
     const there = kept(`${own}${subnets('10.42.0.0/16')}`);
     const taints = '---\nkind: KubeNodeConfig\ntaints:\n    control-plane: NoSchedule\n';
     const wanted = entry(`${own.replace('"60"', '"10"')}${subnets('10.244.0.0/16')}${taints}`);
-    const locate = ({ path }: Difference) => (path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null);
+    const locate = ({ path }: ConfigDifference) =>
+      path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null;
     const make = (removes: boolean) =>
       textFromFolder({
         folder: matchFolder(folder({ ...wanted, hasDefaults: true, locate }), [node]),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { podsChangedBy } from '../../../source/domain/apply/derived.ts';
+import { listAffectedStaticPods } from '../../../source/domain/apply/derived.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
 import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
@@ -141,5 +141,5 @@ it.each([
   const made = makeChange({ text, kept, inForm, talosVersion: 'v1.14.0', notes: [], publicKeyOf });
   const change = 'standing' in made ? made.standing.change : null;
   expect(change?.differences).toEqual([]);
-  expect(change && podsChangedBy(change, 'controlplane')).toEqual(pods);
+  expect(change && listAffectedStaticPods(change, 'controlplane')).toEqual(pods);
 });

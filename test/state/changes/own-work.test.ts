@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { ActionState } from '../../../source/domain/actions/types.ts';
-import { begin } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
 import type { RunState, RunTask } from '../../../source/domain/run/types.ts';
 import { followOwnWork } from '../../../source/state/changes/own-work.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
@@ -13,7 +13,7 @@ function openLab(task: RunTask = { kind: 'upgrade' }) {
   const { store } = fakeRun();
   const clock = { now: 0 };
   const own = followOwnWork({ run: store, actions: null, now: () => clock.now });
-  const { state } = begin({ ...homelabPlan, task });
+  const { state } = initRunState({ ...homelabPlan, task });
   const [first, ...others] = state.nodes;
   if (!first) throw new Error('the plan has no node');
   const started: RunState = { ...state, phase: 'working', nodes: [{ ...first, starts: 1 }, ...others] };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NoticedChange } from '../../../source/domain/changes/looks.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type ChangesOptions, reportHealthChanges } from '../../../source/state/changes/tell-changes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -94,7 +94,7 @@ describe('changes of the cluster', () => {
       hostname: 'w9',
       machineType: 'worker',
       etcdMemberId: null,
-      etcdStatus: loading,
+      etcdStatus: loadingState,
     });
     show(...homelabNodes, worker);
     vi.advanceTimersByTime(12_000);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { begin } from '../../../source/domain/run/machine.ts';
-import type { Phase, RunState } from '../../../source/domain/run/types.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
+import type { RunPhase, RunState } from '../../../source/domain/run/types.ts';
 import { reportUnansweredQuestions } from '../../../source/state/changes/tell-questions.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
@@ -17,10 +17,10 @@ function openLab() {
     timeoutMs: 10_000,
     notify: (words) => reported.push(words),
   });
-  const { state } = begin(homelabPlan);
+  const { state } = initRunState(homelabPlan);
   return {
     told: reported,
-    show: (phase: Phase, patch: Partial<RunState> = {}) =>
+    show: (phase: RunPhase, patch: Partial<RunState> = {}) =>
       store.setState({ kind: 'ours', run: progressOf({ ...state, phase, ...patch }) }, true),
     type() {
       typedAt = Date.now();

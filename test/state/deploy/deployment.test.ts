@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { defaultChoices } from '../../../source/domain/deploy/choices.ts';
-import type { WithoutCredentials } from '../../../source/domain/machine.ts';
-import { releases } from '../../../source/domain/releases.ts';
+import { buildDefaultChoices } from '../../../source/domain/deploy/choices.ts';
+import type { InsecureProbeResult } from '../../../source/domain/machine.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { MemberObservation } from '../../../source/state/deploy/deploy-state.ts';
 import { createDeployment, type DeployTools } from '../../../source/state/deploy/deployment.ts';
 import type { DeployRecord } from '../../../source/state/deploy/record.ts';
@@ -38,7 +38,7 @@ const record: DeployRecord = {
 /** One machine that does as it is told. */
 function openLab(change: Partial<DeployTools> = {}) {
   const events: string[] = [];
-  const world = { without: 'answers' as WithoutCredentials, member: unknown };
+  const world = { without: 'answers' as InsecureProbeResult, member: unknown };
   const tools: DeployTools = {
     now: Date.now,
     maintenance: {
@@ -96,7 +96,7 @@ describe('a deployment', () => {
     await vi.waitFor(() => expect(deployment.store.getState().fingerprints).toEqual({ [address]: 'PRINT' }), {
       timeout: 60_000,
     });
-    await deployment.prepare(defaultChoices([machineOf()], releases));
+    await deployment.prepare(buildDefaultChoices([machineOf()], builtInReleases));
     await step('configure', deployment);
     await deployment.configure(address);
     await step('bootstrap', deployment);
@@ -157,7 +157,7 @@ describe('a deployment', () => {
     const { tools, world } = openLab();
     world.without = without;
     const deployment = createDeployment(tools, null);
-    const choices = defaultChoices([machineOf()], releases);
+    const choices = buildDefaultChoices([machineOf()], builtInReleases);
     const plan = (endpoint: string): Promise<boolean> =>
       deployment.planFiles({ ...choices, cluster: { ...choices.cluster, endpoint, isVirtual: true } });
     expect(await plan('192.168.1.50')).toBe(!isTaken);
@@ -198,7 +198,7 @@ describe('a deployment', () => {
       },
     });
     const deployment = createDeployment(tools, null);
-    expect(await deployment.prepare(defaultChoices([machineOf()], releases))).toBe(false);
+    expect(await deployment.prepare(buildDefaultChoices([machineOf()], builtInReleases))).toBe(false);
     expect(deployment.store.getState()).toMatchObject({
       record: null,
       // As it is after this attempt.

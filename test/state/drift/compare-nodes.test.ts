@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import { reportText } from '../../../source/commands/views/run.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import { compareNodes } from '../../../source/state/drift/compare-nodes.ts';
 import { driftView } from '../../../source/views/drift/drift.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -59,7 +59,7 @@ it('a node that has never answered is not read, and its file is not called one f
     mistakes: [],
     given: [],
   } as const;
-  const silent = makeNode('10.0.0.7', { hostname: loading }, { contact: failingContact(3) });
+  const silent = makeNode('10.0.0.7', { hostname: loadingState }, { contact: failingContact(3) });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const never = () => Promise.reject(new Error('nobody is to be asked'));
   await compareNodes(

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Readyz } from '../../../source/domain/upgrade-k8s/serving.ts';
+import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
 import { whenSettled } from '../../../source/state/settled.ts';
@@ -12,10 +12,10 @@ const refused = { problem: { kind: 'refused', message: 'refused the connection',
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const failing: Readyz = { kind: 'failing', checks: ['etcd'] };
+const failing: ReadyzResult = { kind: 'failing', checks: ['etcd'] };
 
 interface Watched {
-  readonly readyz?: Readyz;
+  readonly readyz?: ReadyzResult;
   /** What Kubernetes says when it is asked for the Node objects. */
   readonly list?: 'listed' | 'refused' | 'hangs';
   readonly fixedNodes?: boolean;

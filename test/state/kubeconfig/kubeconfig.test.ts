@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
-import { newNode } from '../../../source/domain/node.ts';
+import { createNodeRecord } from '../../../source/domain/node.ts';
 import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
 import {
   createKubeconfigFiles,
@@ -279,7 +279,7 @@ describe('what the cluster says', () => {
     const [reset, ...others] = homelabNodes;
     const [intel, m1mac] = others.map((node) => node.address);
     const trouble = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
-    const early = others.map((node) => ({ ...node, contact: newNode(node.address, []).contact }));
+    const early = others.map((node) => ({ ...node, contact: createNodeRecord(node.address, []).contact }));
     const cluster = createClusterStore(clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { trouble }));
     const asked: (readonly string[])[] = [];
     const failure = { kind: 'unavailable', message: 'going down', hint: null } as const;

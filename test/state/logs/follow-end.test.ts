@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { eventLog, serviceLog } from '../../../source/domain/logs/source.ts';
+import { eventLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { describeEnd, parseNodeLogError } from '../../../source/state/logs/follow-end.ts';
 import { ended } from '../../helpers/log-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
-const kubelet = serviceLog('192.168.1.101', 'kubelet');
+const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
 const versions = ['v1.13.3', 'v1.9.5', 'v1.6.4'];
 
 describe('what an end means', () => {
@@ -43,7 +43,7 @@ describe('what an end means', () => {
 
   it('of events that may not be heard is said so', () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
-    expect(describeEnd(ended(stderr), eventLog('a'))?.error).toContain('is not allowed to receive events');
+    expect(describeEnd(ended(stderr), eventLogSource('a'))?.error).toContain('is not allowed to receive events');
   });
 
   it('says when talosctl itself cannot be started, and nothing when we have ended it', () => {
@@ -59,7 +59,7 @@ describe('what an end means', () => {
 });
 
 describe('what a child says of one of its nodes', () => {
-  const sources = [101, 102, 103].map((last) => serviceLog(`192.168.1.${last}`, 'kubelet'));
+  const sources = [101, 102, 103].map((last) => serviceLogSource(`192.168.1.${last}`, 'kubelet'));
 
   it.each(versions)('names it in the dial text only, as recorded with %s', (version) => {
     const recording = readRecordings(version, 'node-down').find(({ argv }) => argv.join(' ').includes('-f --tail 1'));

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { containerLog, kernelLog, type LogSource, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
+import {
+  containerLogSource,
+  getLogSourceKey,
+  kernelLogSource,
+  type LogSource,
+  serviceLogSource,
+} from '../../../source/domain/logs/source.ts';
 import { planChildren } from '../../../source/state/logs/commands.ts';
 
 const node = (index: number) => `10.0.0.${index}`;
@@ -7,11 +13,11 @@ const on = (count: number, log: (address: string) => LogSource) =>
   Array.from({ length: count }, (_, index) => log(node(index)));
 
 const plan = (sources: readonly LogSource[], alone: readonly LogSource[] = []) =>
-  planChildren(sources, 16, (source) => alone.some((one) => sourceKey(one) === sourceKey(source)));
+  planChildren(sources, 16, (source) => alone.some((one) => getLogSourceKey(one) === getLogSourceKey(source)));
 const sizes = (sources: readonly LogSource[], alone?: readonly LogSource[]) =>
   plan(sources, alone).children.map(({ length }) => length);
 
-const service = (name: string) => (address: string) => serviceLog(address, name);
+const service = (name: string) => (address: string) => serviceLogSource(address, name);
 
 describe('who follows what', () => {
   it('is a child for each log while there are few', () => {
@@ -22,7 +28,7 @@ describe('who follows what', () => {
   it('is one child for the same log of many nodes, where there are many; the others stay alone', () => {
     expect(sizes([...on(20, service('kubelet')), ...on(3, service('etcd'))])).toEqual([20, 1, 1, 1]);
     expect(sizes([...on(20, service('kubelet')), ...on(16, service('etcd'))])).toEqual([20, 16]);
-    expect(sizes([...on(500, kernelLog), ...on(500, service('kubelet'))])).toEqual([500, 500]);
+    expect(sizes([...on(500, kernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
   });
 
   it('never mixes commands, and keeps every source once', () => {
@@ -34,21 +40,21 @@ describe('who follows what', () => {
   });
 
   it('gives a container a child of its own, and one that stalls others', () => {
-    const sources = [...on(20, service('kubelet')), containerLog(node(1), 'a'), containerLog(node(2), 'a')];
+    const sources = [...on(20, service('kubelet')), containerLogSource(node(1), 'a'), containerLogSource(node(2), 'a')];
     expect(sizes(sources)).toEqual([20, 1, 1]);
     const [, second] = sources;
     expect(sizes(sources, second ? [second] : [])).toEqual([19, 1, 1, 1]);
   });
 
   it('refuses what does not fit, and says so', () => {
-    const { children, refused } = plan(on(20, (address) => containerLog(address, 'a')));
+    const { children, refused } = plan(on(20, (address) => containerLogSource(address, 'a')));
     expect(children).toHaveLength(16);
     expect(refused.map(({ source }) => source.address)).toEqual([16, 17, 18, 19].map(node));
     expect(refused[0]?.error).toBe('too many logs at once: 20 selected, at most 16 possible');
   });
 
   it('refuses a name that talosctl would take for a flag', () => {
-    const [refused] = plan([serviceLog(node(1), '--talosconfig=x')]).refused;
+    const [refused] = plan([serviceLogSource(node(1), '--talosconfig=x')]).refused;
     expect(refused?.error).toBe('talosctl cannot read a log with this name');
   });
 });

@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { containerLog, eventLog, kernelLog, type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
+import {
+  containerLogSource,
+  eventLogSource,
+  kernelLogSource,
+  type LogSource,
+  serviceLogSource,
+} from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
 import { safeLogLine } from '../../../source/state/logs/intake.ts';
@@ -80,8 +86,8 @@ describe('logs that break off again and again', () => {
         return chance % 3 === 0 ? chance % (seed % 2 ? 4000 : 90_000) : null;
       });
       lab.runner.fault({ name: 'log-cut', node: null });
-      const kubelet = serviceLog(intel, 'kubelet');
-      const etcd = serviceLog(ryzen, 'etcd');
+      const kubelet = serviceLogSource(intel, 'kubelet');
+      const etcd = serviceLogSource(ryzen, 'etcd');
       // Repeated lines without a time, hostile ones too.
       if (seed % 3 === 0) lab.runner.fault({ name: 'garbage', node: 'ryzen' });
       lab.tail.show([kubelet, etcd]);
@@ -113,9 +119,9 @@ describe('logs that break off again and again', () => {
       return answer;
     })();
     const sources = [
-      containerLog(ryzen, /└─ (default\/\S+)/.exec(stdout)?.[1] ?? ''),
-      kernelLog(ryzen),
-      serviceLog(m1mac, 'kubelet'),
+      containerLogSource(ryzen, /└─ (default\/\S+)/.exec(stdout)?.[1] ?? ''),
+      kernelLogSource(ryzen),
+      serviceLogSource(m1mac, 'kubelet'),
     ];
     lab.runner.fault({ name: 'log-cut', node: null });
     lab.tail.show(sources);
@@ -140,7 +146,7 @@ describe('events that break off again and again', () => {
       return call.command[0] === 'events' && isBad ? seeded('events', cuts++) % 40_000 : null;
     });
     const whole = openLab();
-    const source = eventLog(intel);
+    const source = eventLogSource(intel);
     for (const { tail } of [cut, whole]) tail.show([source]);
     for (let time = 0; time < 40; time++) {
       for (const { runner } of [cut, whole]) runner.fault({ name: 'service-failed', node: 'intel' });
@@ -160,7 +166,7 @@ describe('events that break off again and again', () => {
 describe('a node that boots', () => {
   it('is named in its logs, and events and kernel messages go on', async () => {
     const lab = openLab();
-    const sources = [serviceLog(m1mac, 'machined'), kernelLog(m1mac), eventLog(m1mac)];
+    const sources = [serviceLogSource(m1mac, 'machined'), kernelLogSource(m1mac), eventLogSource(m1mac)];
     lab.tail.show(sources);
     await pass(60 * second);
     lab.runner.fault({ name: 'rebooting', node: 'm1mac' });
@@ -180,7 +186,7 @@ describe('a node that boots', () => {
 });
 
 describe('a line of 64 KiB', () => {
-  const kubelet = serviceLog(intel, 'kubelet');
+  const kubelet = serviceLogSource(intel, 'kubelet');
   const housekeeping = (lines: readonly string[]) => lines.filter((line) => line.includes('housekeeping'));
 
   it('stalls talosctl, which is mended within 10 s and marked', async () => {
@@ -201,9 +207,9 @@ describe('a line of 64 KiB', () => {
 
   it('stalls no other node for long, where several share a child', async () => {
     const lab = openLab(undefined, {});
-    const kubelets = [ryzen, intel, m1mac].map((node) => serviceLog(node, 'kubelet'));
+    const kubelets = [ryzen, intel, m1mac].map((node) => serviceLogSource(node, 'kubelet'));
     const others = [ryzen, intel, m1mac].flatMap((node) =>
-      ['apid', 'containerd', 'cri', 'etcd', 'machined'].map((name) => serviceLog(node, name)),
+      ['apid', 'containerd', 'cri', 'etcd', 'machined'].map((name) => serviceLogSource(node, name)),
     );
     const sources = [...kubelets, ...others];
     lab.tail.show(sources);
@@ -221,7 +227,9 @@ describe('a line of 64 KiB', () => {
 
   it('costs little while logs are idle: no more than a start a second, and less after ten minutes', async () => {
     const lab = openLab(undefined, { life: false });
-    lab.tail.show([ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => serviceLog(node, name))));
+    lab.tail.show(
+      [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => serviceLogSource(node, name))),
+    );
     await pass(60 * second);
     const starts = () => lab.runner.calls.length;
     const before = starts();
@@ -239,7 +247,7 @@ describe('services of several nodes', () => {
   it('come whole while a node goes and comes back', async () => {
     const lab = openLab();
     const sources = [ryzen, intel, m1mac].flatMap((node) =>
-      ['kubelet', 'etcd', 'apid', 'containerd', 'cri', 'machined'].map((name) => serviceLog(node, name)),
+      ['kubelet', 'etcd', 'apid', 'containerd', 'cri', 'machined'].map((name) => serviceLogSource(node, name)),
     );
     lab.tail.show(sources);
     await pass(60 * second);

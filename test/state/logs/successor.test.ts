@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { containerLog } from '../../../source/domain/logs/source.ts';
-import { findSuccessor } from '../../../source/domain/logs/successor.ts';
+import { containerLogSource } from '../../../source/domain/logs/source.ts';
+import { findSuccessorContainer } from '../../../source/domain/logs/successor.ts';
 import { openSpokenTail, shownOf } from '../../helpers/log-lab.ts';
 
 const running = (id: string) => ({ id, isRunning: true });
@@ -24,7 +24,9 @@ describe('the successor of a stopped container', () => {
     ['no earlier run', [exited('shop/web-5d78c9869d-bx7kq:app:0')], null],
   ])('is %s', (_, others, index) => {
     const known = new Set([old, 'shop/web-5d78c9869d-kn2wn:app:0', 'shop/web-5d78c9869d-bx7kq:app:0']);
-    expect(findSuccessor(old, [exited(old), ...others], known)).toBe(index === null ? null : others[index]?.id);
+    expect(findSuccessorContainer(old, [exited(old), ...others], known)).toBe(
+      index === null ? null : others[index]?.id,
+    );
   });
 });
 
@@ -33,7 +35,7 @@ describe('a followed container', () => {
   afterEach(() => vi.useRealTimers());
 
   it('is reported when it stops, and its successor is followed from its first line', async () => {
-    const [source, next] = [containerLog('192.168.1.101', old), 'shop/web-5d78c9869d-bx7kq:app:222'];
+    const [source, next] = [containerLogSource('192.168.1.101', old), 'shop/web-5d78c9869d-bx7kq:app:222'];
     let listed = [running(old)];
     const lab = openSpokenTail({ listContainers: async () => listed, tailLines: 2 });
     lab.tail.show([source]);

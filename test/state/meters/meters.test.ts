@@ -1,6 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { buildLargeLoadGraph, cpuFigure, getNodeMeters, type Meters } from '../../../source/domain/meters/meters.ts';
-import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
+import {
+  buildLargeLoadGraph,
+  type ClusterMeters,
+  getDisplayedCpu,
+  getNodeMeters,
+} from '../../../source/domain/meters/meters.ts';
+import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
 import { startAttention } from '../../../source/state/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
@@ -24,8 +29,8 @@ afterEach(async () => {
 
 function start(options: FeedLabOptions = {}, isWatched = () => true) {
   const lab = startLab({ poll: standardPoll, scenario: { life: true }, ...options });
-  const saved: Meters[] = [];
-  const storage = { load: async () => null, save: async (meters: Meters) => void saved.push(meters) };
+  const saved: ClusterMeters[] = [];
+  const storage = { load: async () => null, save: async (meters: ClusterMeters) => void saved.push(meters) };
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
   const parts = { store: lab.store, client: createTalosClient(lab.runner), channel: lab.feed };
   const reader = new GaugeReader({ ...parts, isWatched });
@@ -51,7 +56,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
     /** The last minutes: `x` was measured, `-` the node was down, a space is unmeasured. */
     marks: (address: string, minutes: number, name: 'cpu' | 'memory' = 'cpu') =>
       [...of(address)[name].subarray(-minutes)]
-        .map((value) => (value === unmeasuredMark ? ' ' : value === awayMark ? '-' : 'x'))
+        .map((value) => (value === unmeasuredMark ? ' ' : value === outageMark ? '-' : 'x'))
         .join(''),
     calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
   };
@@ -61,7 +66,7 @@ describe('the first CPU figure', () => {
   it('is measured within 3 seconds, with one call per node', async () => {
     const lab = start();
     await pass(3000);
-    expect(addresses.map((address) => cpuFigure(lab.node(address))?.isRough)).toEqual([false, false, false]);
+    expect(addresses.map((address) => getDisplayedCpu(lab.node(address))?.isRough)).toEqual([false, false, false]);
     expect(lab.marks(ryzen, 2)).toBe(' x');
     await pass(2 * minute);
     expect(lab.calls()).toHaveLength(3);
@@ -72,7 +77,7 @@ describe('the first CPU figure', () => {
     lab.store.setState({ roles: ['os:reader'] });
     lab.want({ rows: addresses, card: ryzen });
     await pass(3000);
-    expect(cpuFigure(lab.node(ryzen))).toEqual({ percent: expect.closeTo(6), isRough: true });
+    expect(getDisplayedCpu(lab.node(ryzen))).toEqual({ percent: expect.closeTo(6), isRough: true });
     expect(lab.marks(ryzen, 1)).toBe(' ');
     expect(lab.of(ryzen)).toMatchObject({ disk: { fullness: null }, temperature: null, traffic: null });
     expect(lab.calls()).toHaveLength(1);

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { lastValue, loading } from '../../../source/domain/loaded.ts';
-import { initialSurvey } from '../../../source/domain/preflight/survey.ts';
+import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
+import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';
 import { planInput } from '../../../source/state/preflight/plan-input.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { releases } from '../../helpers/releases.ts';
 import { choices } from '../../helpers/upgrade.ts';
 
-const survey = initialSurvey([{ path: 'talosctl', minor: null }]);
+const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
 it('what a plan follows from is the cluster as it is known', () => {
   const members = ok([{ nodeId: 'a', hostname: 'a', role: 'worker' as const, addresses: ['10.0.0.1'] }]);
@@ -28,7 +28,7 @@ it('what a plan follows from is the cluster as it is known', () => {
 
 it('what is not known stands for nothing', () => {
   const trouble = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
-  const cluster = clusterOf([], { clusterName: loading, trouble, context: 'prod', roles: null });
+  const cluster = clusterOf([], { clusterName: loadingState, trouble, context: 'prod', roles: null });
   expect(planInput(cluster, survey, choices, releases, readAt)).toMatchObject({
     clusterName: 'prod',
     memberAddresses: [],
@@ -45,7 +45,7 @@ it("a cordon that an interrupted run has left is not an administrator's", () => 
   const inputWith = (ownCordons: readonly string[]) =>
     planInput(clusterOf(nodes), { ...survey, ownCordons }, choices, releases, readAt);
   const cordons = ({ nodes: now }: ReturnType<typeof inputWith>) =>
-    now.map(({ facts }) => lastValue(facts.kubernetes)?.cordoned);
+    now.map(({ facts }) => getLastValue(facts.kubernetes)?.cordoned);
   expect(cordons(inputWith([]))).toEqual([false, true]);
   // That of ryzen is gone meanwhile.
   const input = inputWith(addresses);

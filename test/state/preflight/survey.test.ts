@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { getNodeSurvey, unreadNode } from '../../../source/domain/preflight/survey.ts';
+import { emptyNodeSurvey, getNodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { whenSurveyed } from '../../../source/state/preflight/survey.ts';
 import { update } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
@@ -13,7 +13,7 @@ import { fleet } from '../../helpers/states.ts';
 import { noPods, type SurveyLab, type SurveyLabOptions, startSurveyLab } from '../../helpers/survey-lab.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
-const facts = Object.keys(unreadNode) as (keyof typeof unreadNode)[];
+const facts = Object.keys(emptyNodeSurvey) as (keyof typeof emptyNodeSurvey)[];
 const forever = new Promise<CallResult>(() => {});
 
 beforeEach(() => vi.useFakeTimers());
@@ -67,10 +67,10 @@ describe('a survey', () => {
     }
     expect(callsOf(lab, `-n ${ryzen},${intel},${m1mac}`)).toHaveLength(facts.length);
     const { cluster } = lab.survey.getState();
-    expect(lastValue(cluster.clusterId)).toMatch(/^[0-9a-f]{32}$/);
-    expect(cluster.programs.map(({ version }) => lastValue(version))).toEqual(['v1.13.3']);
-    expect(lastValue(cluster.health)).toMatchObject({ isOver: true, problem: null });
-    expect(lastValue(cluster.kubernetes)).toEqual(noPods);
+    expect(getLastValue(cluster.clusterId)).toMatch(/^[0-9a-f]{32}$/);
+    expect(cluster.programs.map(({ version }) => getLastValue(version))).toEqual(['v1.13.3']);
+    expect(getLastValue(cluster.health)).toMatchObject({ isOver: true, problem: null });
+    expect(getLastValue(cluster.kubernetes)).toEqual(noPods);
     expect(callsOf(lab, 'health')).toEqual([
       `health --wait-timeout 60s --control-plane-nodes ${ryzen},${intel},${m1mac} -n ${ryzen} -e 127.0.0.1`,
     ]);
@@ -246,7 +246,7 @@ describe('a survey', () => {
     await complete(lab);
     expect(callsOf(lab, 'read /proc/cmdline')).toHaveLength(200);
     expect(lab.running.max).toBeLessThanOrEqual(18);
-    const words = Object.values(lab.survey.getState().nodes).map((node) => lastValue(node.kernelArguments));
+    const words = Object.values(lab.survey.getState().nodes).map((node) => getLastValue(node.kernelArguments));
     expect(words).toEqual(words.map(() => ['talos.platform=metal']));
   });
 
@@ -278,7 +278,7 @@ describe('the cluster', () => {
           : undefined,
     });
     await complete(lab);
-    expect(lastValue(lab.survey.getState().cluster.clusterId)).not.toBeNull();
+    expect(getLastValue(lab.survey.getState().cluster.clusterId)).not.toBeNull();
   });
 
   it('of which no control plane answers is not known, until one does', async () => {
@@ -337,7 +337,7 @@ describe('the cluster', () => {
     const lab = begin({ readProgramVersion, programs });
     await complete(lab);
     expect(readProgramVersion.mock.calls.map(([path]) => path)).toEqual(['talosctl', 'old']);
-    expect(lab.survey.getState().cluster.programs.map(({ version }) => lastValue(version))).toEqual([
+    expect(lab.survey.getState().cluster.programs.map(({ version }) => getLastValue(version))).toEqual([
       'v1.13.3',
       'v1.12.1',
       'v1.12.1',

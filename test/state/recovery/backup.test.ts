@@ -3,7 +3,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { backupName, occasionName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
+import {
+  buildBackupFileName,
+  buildPreChangeFileName,
+  buildUnfinishedFileName,
+} from '../../../source/domain/snapshot-names.ts';
 import { type BackupJob, findNewest, noteNewest, takeBackup } from '../../../source/state/recovery/backup.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
 import type { SavedSnapshot } from '../../../source/talosctl/run-client.ts';
@@ -16,7 +20,7 @@ const day = 24 * 60 * 60_000;
 const sha256 = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
 const cluster = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
 const nameOf = (daysAgo: number, revision: number): string =>
-  backupName(cluster, { at: now - daysAgo * day, revision }, false);
+  buildBackupFileName(cluster, { at: now - daysAgo * day, revision }, false);
 
 let top = '';
 let folder = '';
@@ -93,8 +97,8 @@ describe('into a folder', () => {
   });
 
   it('what a killed job has left goes away', async () => {
-    const old = unfinishedName(cluster, now - day);
-    const current = unfinishedName(cluster, now - 60_000);
+    const old = buildUnfinishedFileName(cluster, now - day);
+    const current = buildUnfinishedFileName(cluster, now - 60_000);
     for (const name of [old, `${old}.unverified.part`, current]) writeFileSync(path.join(folder, name), 'half');
     await take();
     expect(readdirSync(folder)).toEqual([current, nameOf(0, 1199)].sort());
@@ -265,7 +269,7 @@ describe('the newest one', () => {
 
 describe('before a change', () => {
   const savedFor = (before: 'replace' | 'wipe', daysAgo: number, key: string | null = cluster.key): string =>
-    occasionName({ ...cluster, key }, { at: now - daysAgo * day, revision: 5 }, before);
+    buildPreChangeFileName({ ...cluster, key }, { at: now - daysAgo * day, revision: 5 }, before);
 
   it('only snapshots of the same occasion and cluster are deleted, and --keep deletes none of them', async () => {
     const others = [

@@ -2,7 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { findLatestKubernetesPatch, findRelease, latestStable, releasesText } from '../../../source/domain/releases.ts';
+import {
+  describeReleaseTableAge,
+  findLatestKubernetesPatch,
+  findLatestStablePatch,
+  findRelease,
+} from '../../../source/domain/releases.ts';
 import { downloader } from '../../../source/program/releases/download.ts';
 import { createReleaseSource, type ReleaseSourceOptions } from '../../../source/state/releases/release-source.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
@@ -66,7 +71,7 @@ it('updates both lists, and remembers them', async () => {
     { minor: '1.34', latest: 'v1.34.13', endOfLife: '2026-10-27' },
     { minor: '1.35', latest: 'v1.35.10', endOfLife: null },
   ]);
-  expect(releasesText(table, clock.now)).toBe(`releases as of 2026-12-19, from ${host}`);
+  expect(describeReleaseTableAge(table, clock.now)).toBe(`releases as of 2026-12-19, from ${host}`);
 
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(start().getState()).toEqual(table);
@@ -147,7 +152,7 @@ describe('a bad answer', () => {
     files[broken] = reply;
     await source.update();
     expect(source.getState().withdrawn).toEqual(['v1.14.9']);
-    expect(latestStable(source.getState(), '1.14')).toBe('v1.14.8');
+    expect(findLatestStablePatch(source.getState(), '1.14')).toBe('v1.14.8');
   });
 
   it.each([
@@ -170,7 +175,7 @@ describe('the stored file', () => {
     const { start, file, url: factory } = await openLab();
     writeFileSync(file, JSON.stringify({ version: 1, factory, date: '2026-12-01', latest: ['v1.14.7'] }));
     const source = start();
-    expect([latestStable(source.getState(), '1.14'), await source.refresh()]).toEqual(['v1.14.7', null]);
+    expect([findLatestStablePatch(source.getState(), '1.14'), await source.refresh()]).toEqual(['v1.14.7', null]);
   });
 
   it.each<[string, (text: string) => string]>([

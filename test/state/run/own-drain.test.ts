@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
-import type { Observation, RunPlan } from '../../../source/domain/run/types.ts';
+import type { RunNodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { pause } from '../../../source/state/pause.ts';
 import { ownCordons } from '../../../source/state/run/own-cordons.ts';
 import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
@@ -15,7 +15,7 @@ let lab: Lab;
 /** What happened to the node, in order. */
 let deeds: string[];
 
-const change = (now: Partial<Observation>) =>
+const change = (now: Partial<RunNodeObservation>) =>
   lab.world.nodes.set(address, { ...unchanged, ...lab.world.nodes.get(address), ...now });
 
 beforeEach(() => {

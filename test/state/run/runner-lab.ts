@@ -4,7 +4,7 @@ import path from 'node:path';
 import { vi } from 'vitest';
 import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { getCurrentStep } from '../../../source/domain/run/turn.ts';
-import type { RunNode, RunState } from '../../../source/domain/run/types.ts';
+import type { RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAudit } from '../../../source/state/audit.ts';
 import type { EffectHandlers } from '../../../source/state/run/hands.ts';
 import { type JournalEntry, journalFiles, readJournal } from '../../../source/state/run/journal.ts';
@@ -98,7 +98,7 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
     },
     hasStorage: () => false,
     readStorage: async ({ name }) => ({ readings: [], node: name }),
-    async collectSupport({ name }: RunNode) {
+    async collectSupport({ name }: RunPlanNode) {
       return `support of ${name}`;
     },
     async installImages() {

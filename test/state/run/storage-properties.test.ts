@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { isComplete } from '../../../source/domain/run/turn.ts';
+import { isRunComplete } from '../../../source/domain/run/turn.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { attend, clusterId, type Lab, openLab, plan, stateOf } from './runner-lab.ts';
 import { acceptedWith, createStorageWorld, type StorageSetup } from './storage-world.ts';
@@ -77,7 +77,7 @@ async function upgrade(lab: Lab, setup: StorageSetup, planned: readonly Fault[])
   }
   await wait(1500);
   storage.stop();
-  expect(isComplete(stateOf(runner))).toBe(true);
+  expect(isRunComplete(stateOf(runner))).toBe(true);
   return losses;
 }
 

@@ -1,6 +1,6 @@
-import { plannedStorage, type StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
+import { buildStoragePlan, type StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
-import type { Damage, StorageReading, StorageState } from '../../../source/domain/storage/types.ts';
+import type { DataDamage, StorageReading, StorageState } from '../../../source/domain/storage/types.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 
 export const vault = (state: Partial<StorageState> = {}): StorageReading => ({
@@ -13,7 +13,7 @@ export const vault = (state: Partial<StorageState> = {}): StorageReading => ({
   },
 });
 
-export const degraded = (subject: string, extent = 1, progress = ''): Damage => ({
+export const degraded = (subject: string, extent = 1, progress = ''): DataDamage => ({
   key: `vault/degraded/${subject}`,
   subject,
   message: `Vault is rebuilding ${subject}${progress}`,
@@ -38,7 +38,7 @@ export function acceptedWith(...storage: StorageReading[]): Pick<RunPlan, 'stora
   const survey = createSurveyStore([]).getState();
   const value = { nodes: [], evictable: {}, blocked: [], storage };
   const cluster = { ...survey.cluster, kubernetes: { status: 'ok', value, at: 0 } } as const;
-  return plannedStorage({ survey: { ...survey, cluster } });
+  return buildStoragePlan({ survey: { ...survey, cluster } });
 }
 
 export interface StorageSetup {

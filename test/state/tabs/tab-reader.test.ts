@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Failure } from '../../../source/domain/failure.ts';
-import { lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type WantedTab } from '../../../source/state/tabs/tab-reader.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
@@ -66,7 +66,7 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
     },
     now: () => Date.now(),
   });
-  const value = () => lastValue(getPartReading(reader.store.getState(), 'processes').loaded);
+  const value = () => getLastValue(getPartReading(reader.store.getState(), 'processes').loaded);
   return { reader, calls, follows, streams, value };
 }
 
@@ -165,7 +165,7 @@ describe('what a tab shows', () => {
     expect(getPartReading(reader.store.getState(), 'processes').previous).toBeNull();
     await pass(5000);
     const { loaded, previous, at } = getPartReading(reader.store.getState(), 'processes');
-    expect(lastValue(loaded)).toEqual(['answer 2']);
+    expect(getLastValue(loaded)).toEqual(['answer 2']);
     expect(previous).toEqual({ value: ['answer 1'], at: (at ?? 0) - 5000 });
     reader.stop();
   });

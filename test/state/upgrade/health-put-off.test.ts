@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { getLoadError, lastValue, loading } from '../../../source/domain/loaded.ts';
+import { getLastValue, getLoadError, loadingState } from '../../../source/domain/loaded.ts';
 import { selectEtcd, selectMembers } from '../../../source/state/selectors.ts';
 import { update } from '../../../source/state/store.ts';
 import type { StreamCall, StreamResult } from '../../../source/talosctl/runner.ts';
@@ -19,11 +19,11 @@ it('does not run talosctl health while a node is silent, and does so as soon as 
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);
   const seen: string[] = [];
   lab.survey.subscribe(({ cluster }) => {
-    const report = lastValue(cluster.health);
+    const report = getLastValue(cluster.health);
     seen.push(report === null ? cluster.health.status : report.isOver ? 'over' : 'under way');
   });
   update(lab.cluster, () => clusterOf(nodes));
-  await expect.poll(() => lastValue(lab.survey.getState().cluster.health)?.isOver).toBe(true);
+  await expect.poll(() => getLastValue(lab.survey.getState().cluster.health)?.isOver).toBe(true);
   // A plan that was ready with a warning is not "reading" again meanwhile.
   expect(seen).not.toContain('under way');
   lab.reader.stop();
@@ -61,7 +61,7 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
       (['ryzen', 'intel', 'm1mac'] as const).map((name) => homelabNode(name, { services, etcdStatus: unread })),
       { etcdMembers: unread },
     );
-  const lab = startSurveyLab({ cluster: fresh(loading) });
+  const lab = startSurveyLab({ cluster: fresh(loadingState) });
   lab.reader.start();
   // Whether it waits for that is known only once the services are.
   update(lab.cluster, () => fresh([etcd]));

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLoadError, lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue, getLoadError } from '../../../source/domain/loaded.ts';
 import { update } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -110,7 +110,7 @@ describe('the kubeconfig', () => {
     expect(await lab.reader.readKubeconfig([], never)).toMatchObject({
       error: { message: 'no control plane is responding' },
     });
-    expect(JSON.stringify(lastValue(lab.survey.getState().cluster.kubernetes))).not.toContain('kubeconfig');
+    expect(JSON.stringify(getLastValue(lab.survey.getState().cluster.kubernetes))).not.toContain('kubeconfig');
   });
 });
 

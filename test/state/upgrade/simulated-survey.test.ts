@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
-import { unreadNode } from '../../../source/domain/preflight/survey.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
+import { emptyNodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { createSurvey, type SurveyReader, whenSurveyed } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -16,7 +16,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const facts = Object.keys(unreadNode) as (keyof typeof unreadNode)[];
+const facts = Object.keys(emptyNodeSurvey) as (keyof typeof emptyNodeSurvey)[];
 
 it('the whole survey of the practice cluster, one node of which goes down and comes back', async () => {
   lab = startLab();
@@ -40,8 +40,8 @@ it('the whole survey of the practice cluster, one node of which goes down and co
     expect(facts.filter((fact) => node[fact].status !== 'ok')).toEqual([]);
   }
   expect(Object.keys(nodes)).toHaveLength(3);
-  expect(lastValue(cluster.clusterId)).not.toBeNull();
-  expect(lastValue(cluster.health)?.steps.every(({ state }) => state === 'passed')).toBe(true);
+  expect(getLastValue(cluster.clusterId)).not.toBeNull();
+  expect(getLastValue(cluster.health)?.steps.every(({ state }) => state === 'passed')).toBe(true);
 
   const callsOf = () => lab.runner.calls.filter(({ text }) => text.startsWith('get securitystate')).length;
   const before = callsOf();

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ValueChange, valueChanges } from '../../../source/domain/apply/differences.ts';
+import { type DocumentValueChange, toValueChanges } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { applyConfigurationChanges } from '../../../source/talosctl/parse/changed-configuration.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): ValueChange => ({
+const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): DocumentValueChange => ({
   kind,
   name,
   path: path === '' ? [] : path.split('.'),
@@ -38,7 +38,7 @@ describe('a changed configuration', () => {
     );
   });
 
-  it.each<[string, string, readonly ValueChange[], string]>([
+  it.each<[string, string, readonly DocumentValueChange[], string]>([
     [
       'a new map below a field that is missing',
       'machine:\n    type: worker\n',
@@ -94,9 +94,9 @@ describe('a changed configuration', () => {
 type FcValue<Of> = Of extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** The innermost field that is no entry of a list. */
-function fieldOf({ path, ...difference }: Difference): string {
+function fieldOf({ path, ...difference }: ConfigDifference): string {
   const end = path.findIndex((step) => typeof step !== 'string');
-  return placeText({ ...difference, path: end === -1 ? path : path.slice(0, end) });
+  return formatConfigLocation({ ...difference, path: end === -1 ? path : path.slice(0, end) });
 }
 
 const compare = (wanted: string, there: string) =>
@@ -142,7 +142,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])('applied differences are gone, and nothing 
     const [wanted, there] = [written(recording, one), written(recording, other)];
     const all = compare(wanted, there);
     const applied = all.filter((_, at) => isChosen[at % isChosen.length]);
-    const changed = applyConfigurationChanges(there, valueChanges(applied, documentsOf(wanted)));
+    const changed = applyConfigurationChanges(there, toValueChanges(applied, documentsOf(wanted)));
     // A list is replaced as a whole.
     const done = new Set(applied.map(fieldOf));
     expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));

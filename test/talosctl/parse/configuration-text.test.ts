@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hiddenMark } from '../../../source/domain/tabs/secrets.ts';
+import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import {
   parseConfigurationText,
   withoutConfigurationSecrets,
@@ -35,7 +35,7 @@ describe('a machine configuration', () => {
       'node: n\nspec:\n    version: v1alpha1\n    machine:\n        type: worker\n        token: abc.def\n',
     );
     expect(lines).toEqual(['version: v1alpha1', 'machine:', '  type: worker', '  token: abc.def']);
-    expect(safe?.at(-1)).toBe(`  token: ${hiddenMark}`);
+    expect(safe?.at(-1)).toBe(`  token: ${hiddenSecretText}`);
   });
 
   it('that talosctl up to 1.11 quotes twice reads like any other, and hides its secrets', () => {
@@ -61,7 +61,9 @@ describe('a machine configuration', () => {
   it('may be several documents', () => {
     expect(
       hiddenOf('machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: abc=\n'),
-    ).toBe(`machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: ${hiddenMark}`);
+    ).toBe(
+      `machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: ${hiddenSecretText}`,
+    );
   });
 
   it('that is no YAML is hidden whole, and quoted in no error', () => {
@@ -102,17 +104,17 @@ describe('the configuration of Talos 1.14', () => {
       { cluster: { inlineManifests: [{ name: 'db', contents: secret }] } },
     ];
     expect(documents.map((one) => hiddenOf(JSON.stringify(one)))).toEqual([
-      `apiVersion: v1alpha1\nkind: KubeInlineManifestConfig\nname: db\nmanifest: ${hiddenMark}`,
-      `cluster:\n  inlineManifests:\n    - name: db\n      contents: ${hiddenMark}`,
+      `apiVersion: v1alpha1\nkind: KubeInlineManifestConfig\nname: db\nmanifest: ${hiddenSecretText}`,
+      `cluster:\n  inlineManifests:\n    - name: db\n      contents: ${hiddenSecretText}`,
     ]);
   });
 
   it('shows of a kind or a field that is not known only what it is called', () => {
     expect(hiddenOf('kind: NewConfig\nname: a\nis: true\nlist:\n  - port: 17\n    x: SECRET')).toBe(
-      `kind: NewConfig\nname: a\nis: true\nlist:\n  - port: "${hiddenMark}: unknown field"\n    x: "${hiddenMark}: unknown field"`,
+      `kind: NewConfig\nname: a\nis: true\nlist:\n  - port: "${hiddenSecretText}: unknown field"\n    x: "${hiddenSecretText}: unknown field"`,
     );
     expect(hiddenOf('kind: KubePrismConfig\nport: 7445\nnew: SECRET')).toBe(
-      `kind: KubePrismConfig\nport: 7445\nnew: "${hiddenMark}: unknown field"`,
+      `kind: KubePrismConfig\nport: 7445\nnew: "${hiddenSecretText}: unknown field"`,
     );
   });
 });
@@ -161,17 +163,17 @@ describe('what is hidden', () => {
     const ca = 'machine:\n  ca:\n    crt: ';
     for (const gap of ['', ' ', '  ']) {
       const bundle = btoa(`${certificate}${gap}-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n`);
-      expect(hiddenOf(`${ca}${bundle}`)).toBe(`${ca}${hiddenMark}`);
+      expect(hiddenOf(`${ca}${bundle}`)).toBe(`${ca}${hiddenSecretText}`);
     }
     expect(hiddenOf(`${ca}${btoa(certificate)}`)).toBe(`${ca}${btoa(certificate)}`);
   });
 
   it('is not the name of an environment variable', () => {
     const extension = 'kind: ExtensionServiceConfig\nname: nut\nenvironment:\n  - NUT_UPS=';
-    expect(hiddenOf(`${extension}SECRET`)).toBe(`${extension}${hiddenMark}`);
+    expect(hiddenOf(`${extension}SECRET`)).toBe(`${extension}${hiddenSecretText}`);
     const pod =
       'kind: KubeStaticPodConfig\npod:\n  spec:\n    containers:\n      - env:\n          - name: SETUP\n            value: ';
-    expect(hiddenOf(`${pod}SECRET`)).toBe(`${pod}${hiddenMark}`);
+    expect(hiddenOf(`${pod}SECRET`)).toBe(`${pod}${hiddenSecretText}`);
   });
 
   it('is nothing that one wants to read', () => {

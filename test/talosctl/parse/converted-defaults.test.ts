@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
-import { converted } from '../../../source/domain/convert/result.ts';
+import { applyConversionPlan } from '../../../source/domain/convert/result.ts';
 import { findRewriteBlocker, rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
@@ -27,7 +27,7 @@ it.each(Object.entries(staying).flatMap(([version, stays]) => roles.map((role) =
     expect(plan.moves.length).toBeGreaterThan(9);
     expect(plan.stays.map(({ subsystem }) => subsystem)).toEqual(stays);
     const after = rewriteToNewForm(text, plan);
-    expect(documentsOf(after)).toEqual(converted(documents, plan));
+    expect(documentsOf(after)).toEqual(applyConversionPlan(documents, plan));
     expect(text.match(/# .*\S/g)?.filter((comment) => !after.includes(comment))).toEqual([]);
   },
 );

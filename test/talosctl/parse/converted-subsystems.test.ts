@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type ConvertedMachine, planConversion } from '../../../source/domain/convert/plan.ts';
-import { excludedBy } from '../../../source/domain/convert/rules.ts';
+import { type MachineToConvert, planConversion } from '../../../source/domain/convert/plan.ts';
+import { conflictingPathsByKind } from '../../../source/domain/convert/rules.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
 
-const ryzen: ConvertedMachine = {
+const ryzen: MachineToConvert = {
   name: 'ryzen',
   role: 'controlplane',
   version: 'v1.14.2',
@@ -14,11 +14,11 @@ const ryzen: ConvertedMachine = {
 /** What the patch is merged into has the new form already. */
 const base = {
   file: 'base.yaml',
-  documents: Object.keys(excludedBy).map((kind) => ({ kind, name: null, value: {} })),
+  documents: Object.keys(conflictingPathsByKind).map((kind) => ({ kind, name: null, value: {} })),
 };
 
 /** The new documents of a patch, without the lines that all have. */
-function converted(text: string, more: Partial<ConvertedMachine> = {}, only: readonly string[] | null = null): string {
+function converted(text: string, more: Partial<MachineToConvert> = {}, only: readonly string[] | null = null): string {
   const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const [, plan] = planConversion([base, { file: 'a.yaml', documents: read.documents }], [{ ...ryzen, ...more }], only);

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
-import { subsystems } from '../../../source/domain/convert/rules.ts';
+import { convertibleSubsystems } from '../../../source/domain/convert/rules.ts';
 import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
-import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
@@ -172,7 +172,7 @@ describe('any part of a configuration', () => {
     .split('\n')
     .map((line, index) => (/^ {4,8}\w+:/.test(line) && !line.includes('|') ? `${line} # note ${index}.` : line))
     .join('\n');
-  const names = subsystems.map(({ name }) => name);
+  const names = convertibleSubsystems.map(({ name }) => name);
   const comments = (of: string): readonly string[] => (of.match(/# note \d+\./g) ?? []).toSorted();
 
   it('is converted once, with all comments, and without a change to any other line', () => {
@@ -217,7 +217,7 @@ it.each<readonly [ConvertedRole, readonly string[]]>([
   ].map(documentsOf);
   const found = compareConfigurations(after ?? [], generated ?? [], publicKeyOf);
   // The two have other secrets and versions.
-  const isOwn = ({ isSecret, folder, path }: Difference): boolean =>
+  const isOwn = ({ isSecret, folder, path }: ConfigDifference): boolean =>
     isSecret || path.at(-1) === 'image' || /BEGIN CERT|^LS0t/.test(String(folder));
-  expect(found.filter((one) => !isOwn(one)).map(placeText)).toEqual(places);
+  expect(found.filter((one) => !isOwn(one)).map(formatConfigLocation)).toEqual(places);
 });

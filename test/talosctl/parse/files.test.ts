@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Folder, Usage } from '../../../source/domain/tabs/files.ts';
+import type { DiskUsageTree, FolderListing } from '../../../source/domain/tabs/files.ts';
 import { parseDiskUsage, parseFolderListing } from '../../../source/talosctl/parse/files.ts';
 
 // Of these commands nothing is recorded: the texts are set as Go's tabwriter does it for the format strings of
@@ -8,9 +8,9 @@ import { parseDiskUsage, parseFolderListing } from '../../../source/talosctl/par
 const node = '192.168.1.101';
 const now = Date.parse('2026-12-18T01:40:00Z');
 
-const folder = (lines: readonly string[], answered = true): Folder | undefined =>
+const folder = (lines: readonly string[], answered = true): FolderListing | undefined =>
   parseFolderListing(`${lines.join('\n')}\n`, [node], () => answered, now).values.get(node);
-const usage = (lines: readonly string[]): Usage | undefined =>
+const usage = (lines: readonly string[]): DiskUsageTree | undefined =>
   parseDiskUsage(`${lines.join('\n')}\n`, [node], () => true, now).values.get(node);
 
 const older = [

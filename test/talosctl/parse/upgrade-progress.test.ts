@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  type FollowedCommand,
+  type CommandTraits,
   getCommandTraits,
   inferInstalled,
   type ProgressState,
@@ -11,11 +11,11 @@ import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgr
 import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.103';
-const upgrade: FollowedCommand = { action: 'upgrade', generation: 'client-driven', isDrained: true };
-const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDrained: false };
+const upgrade: CommandTraits = { action: 'upgrade', generation: 'client-driven', isDrained: true };
+const legacy: CommandTraits = { action: 'upgrade', generation: 'legacy', isDrained: false };
 
 /** What is told when these pieces come one a second, and talosctl goes on. */
-function reported(command: FollowedCommand, ...pieces: readonly string[]): ReportedProgress {
+function reported(command: CommandTraits, ...pieces: readonly string[]): ReportedProgress {
   const following = createUpgradeProgressParser(command, 0);
   pieces.forEach((piece, index) => {
     following.push('stderr', piece, (index + 1) * 1000);
@@ -27,7 +27,7 @@ const lines = (...all: readonly string[]) => all.map((line) => `${line}\n`);
 const statesOf = ({ steps }: ReportedProgress) => steps.map(({ name, state }) => `${name} ${state}`).join(', ');
 const stepOf = ({ steps }: ReportedProgress, name: string) => steps.find((step) => step.name === name);
 
-function commandOf(version: string, { argv }: Recording): FollowedCommand {
+function commandOf(version: string, { argv }: Recording): CommandTraits {
   const [action] = argv;
   if (action === 'shutdown' || action === 'reset') return getCommandTraits(action, argv);
   const isUpgrade = argv[0] === 'upgrade';
@@ -467,7 +467,7 @@ function cutAt(text: string, cuts: readonly number[]): readonly string[] {
 }
 
 /** All of one moment: only then does it not matter which piece completed a line. */
-function atOnce(command: FollowedCommand, pieces: readonly string[]): ReportedProgress {
+function atOnce(command: CommandTraits, pieces: readonly string[]): ReportedProgress {
   const following = createUpgradeProgressParser(command, 0);
   for (const piece of pieces) following.push('stderr', piece, 1000);
   return following.progress();
@@ -513,7 +513,7 @@ const ranks: Readonly<Record<ProgressState, number>> = {
 };
 
 /** No step goes back, nor ends in two ways; and at most two run: the uncordon, and what it did not wait for. */
-function expectForward(command: FollowedCommand, pieces: readonly string[]): void {
+function expectForward(command: CommandTraits, pieces: readonly string[]): void {
   const following = createUpgradeProgressParser(command, 0);
   let before = following.progress();
   pieces.forEach((piece, index) => {

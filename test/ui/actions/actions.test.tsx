@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
-import type { Service } from '../../../source/domain/node.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import type { TalosService } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
@@ -144,7 +144,7 @@ describe('marks of nodes', () => {
   });
 });
 
-const running = (id: string): Service => ({
+const running = (id: string): TalosService => ({
   id,
   state: 'Running',
   health: 'OK',
@@ -554,7 +554,7 @@ describe('what is told of a step', () => {
     expect(focus(app)).toBe('logs');
     expect(app.logs.at(-1)).toBe('192.168.1.102 kubelet');
     expect(actions.asked).toEqual([]);
-    app.showLines(serviceLog(intel, 'kubelet'), ['E1123 05:00:00.000000 1 kubelet.go:1] "no"']);
+    app.showLines(serviceLogSource(intel, 'kubelet'), ['E1123 05:00:00.000000 1 kubelet.go:1] "no"']);
     await app.press(`${escapeKey}`);
     expect(focus(app)).toBe('action');
   });

@@ -1,10 +1,10 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type {
   ActionPlan,
-  ActionProgress,
   ActionRequest,
   ActionState,
   ActionStep,
+  ActionStepProgress,
 } from '../../../source/domain/actions/types.ts';
 import type { ActionsSource } from '../../../source/ui/core/data-sources.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -55,10 +55,10 @@ export function restartPlan(steps: readonly ActionStep[]): ActionPlan {
 }
 
 export function progress(
-  state: ActionProgress['state'],
+  state: ActionStepProgress['state'],
   words: string | null = null,
-  times: Partial<ActionProgress> = {},
-): ActionProgress {
+  times: Partial<ActionStepProgress> = {},
+): ActionStepProgress {
   return { state, words, startedAt: null, endedAt: null, ...times };
 }
 
@@ -69,7 +69,7 @@ const ended = { startedAt: readAt - 20_000, endedAt: readAt - 12_000 } as const;
 /** A request at its step number `at`, which stands so; the ones before are done, those after it wait. */
 export function requestAt(
   at: number,
-  own: ActionProgress,
+  own: ActionStepProgress,
   steps: readonly ActionStep[] = [restartOn('intel'), restartOn('m1mac')],
   ticket = 1,
 ): ActionState {

@@ -2,8 +2,8 @@ import { Box } from 'ink';
 import { Profiler, type ReactElement } from 'react';
 import { afterEach, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
 import { StoresProvider } from '../../../source/ui/core/stores.tsx';
 import { createViewStore } from '../../../source/ui/core/view-state.ts';
@@ -29,7 +29,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
   const state = clusterOf(homelabNodes);
   const cluster = createStore(() => state);
   const log = createLogStore();
-  const archive = createArchive(100_000);
+  const archive = createLogArchive(100_000);
   const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onObserved: () => {} });
   const frame = await renderFrame(
     <StoresProvider cluster={cluster} log={log} reader={reader} view={createViewStore()}>
@@ -52,7 +52,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
     { columns: 80, rows: 24 },
   );
   drawn.length = 0;
-  const source = serviceLog('192.168.1.101', 'kubelet');
+  const source = serviceLogSource('192.168.1.101', 'kubelet');
   appendLines(archive, source, ['W1123 04:00:00.000000    2089 kubelet.go:1] a new line']);
   log.setState({ version: archive.version, sources: [{ source, status: 'following', error: null }] });
   await frame.waitFor('a new line');

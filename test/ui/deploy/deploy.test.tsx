@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { OwnKeys } from '../../../source/domain/own-keys.ts';
-import { releases } from '../../../source/domain/releases.ts';
+import type { CustomKeysByAction } from '../../../source/domain/own-keys.ts';
+import { builtInReleases } from '../../../source/domain/releases.ts';
 import { type DeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
 import { deployExitMessage } from '../../../source/ui/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/core/screen.ts';
@@ -63,7 +63,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
       void events.push([what, ...of].join(' '));
   return {
     store,
-    releases,
+    releases: builtInReleases,
     running: null,
     prepared: [],
     patches: [],
@@ -83,7 +83,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
 interface Opened {
   readonly state?: Partial<DeployState>;
   readonly source?: Partial<DeploySource>;
-  readonly keys?: OwnKeys;
+  readonly keys?: CustomKeysByAction;
   readonly rows?: number;
 }
 
@@ -196,7 +196,7 @@ describe('the keys of a deployment', () => {
   });
 
   it('are named in the texts as the user has set them', async () => {
-    const keys: OwnKeys = { add: 'n', continue: 'w' };
+    const keys: CustomKeysByAction = { add: 'n', continue: 'w' };
     const empty = await openPages({ keys, state: { addresses: [] } });
     expect(empty.text()).toContain('Then press n and type the addresses');
     const { press, text } = await openPages({ keys });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { nodeCells } from '../../../source/ui/format/cells.ts';
@@ -36,7 +36,7 @@ describe('the image', () => {
     ['its schematic', { schematic: 'b8e8fbbe1b520989', list }, 'b8e8fbbe'],
     ['its extensions', { schematic: null, list }, '2 ext'],
     ['nothing added', { schematic: null, list: [] }, 'stock'],
-    ['nothing read', loading, '–'],
+    ['nothing read', loadingState, '–'],
     ['nothing allowed', denied, 'not allowed'],
   ])('is told by %s', (_, extensions, text) => {
     expect(cellsOf(makeNode('a', { extensions })).image).toBe(text);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { timeSince } from '../../../source/domain/age.ts';
+import { formatTimeSince } from '../../../source/domain/age.ts';
 import { stateLine } from '../../../source/ui/core/services.ts';
 import { type LayoutNeeds, layoutScreen, panes } from '../../../source/ui/format/layout.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
@@ -83,7 +83,7 @@ describe('the texts of a service', () => {
     [40 * 86_400_000, '40 d'],
   ])('an age of %s ms is “%s”', (age, text) => {
     const now = Date.UTC(2026, 10, 23);
-    expect(timeSince(age === null ? null : now - age, now)).toBe(text);
+    expect(formatTimeSince(age === null ? null : now - age, now)).toBe(text);
   });
 
   it.each([

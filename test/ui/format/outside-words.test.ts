@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutDial } from '../../../source/domain/failure.ts';
+import { withoutDialPrefix } from '../../../source/domain/failure.ts';
 import { eachField } from '../../../source/ui/logs/log-line.tsx';
 
 it.each([
@@ -7,7 +7,7 @@ it.each([
   ['dial tcp [fd00::1]:50000: i/o timeout', 'fd00::1', 'i/o timeout'],
   ['dial tcp 10.0.0.11:50000: i/o timeout', '10.0.0.1', 'dial tcp 10.0.0.11:50000: i/o timeout'],
 ])('shortens “%s” only if it is about %s', (message, address, short) => {
-  expect(withoutDial(message, address)).toBe(short);
+  expect(withoutDialPrefix(message, address)).toBe(short);
 });
 
 it('gives each field of a log line its own row, and loses nothing', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { newNode } from '../../../source/domain/node.ts';
+import { createNodeRecord } from '../../../source/domain/node.ts';
 import { listedOrder } from '../../../source/ui/format/rows.ts';
 import { tableContent } from '../../../source/ui/format/table-content.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -45,7 +45,7 @@ describe('what the table draws', () => {
     const away = homelabNode('intel', {}, { contact: failingContact(2) });
     const cordoned = homelabNode('m1mac', { kubernetes: { name: 'm1mac', ready: false, cordoned: true } });
     const broken = clusterOf([homelabNode('ryzen'), away, cordoned]);
-    const unread = clusterOf(nodes.map(({ address }) => newNode(address, ['talosconfig'])));
+    const unread = clusterOf(nodes.map(({ address }) => createNodeRecord(address, ['talosconfig'])));
     for (const columns of [60, 80, 120, 150, 200]) {
       const { placed } = tableContent(state, choice, columns, noDrift);
       for (const other of [unread, broken, { ...state, clock: readAt + 3_600_000 }]) {

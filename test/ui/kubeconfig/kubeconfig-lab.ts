@@ -1,10 +1,10 @@
 import { createStore } from 'zustand/vanilla';
 import { planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
-import type { FileSummary, Offered } from '../../../source/domain/kubeconfig/types.ts';
+import type { AdminKubeconfigInfo, KubeconfigSummary } from '../../../source/domain/kubeconfig/types.ts';
 import type { KubeconfigState, KubeconfigWritten } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../../source/ui/core/data-sources.ts';
 
-export const offered: Offered = {
+export const offered: AdminKubeconfigInfo = {
   cluster: 'homelab',
   user: 'admin@homelab',
   context: 'admin@homelab',
@@ -13,7 +13,7 @@ export const offered: Offered = {
 };
 
 /** A file that is already changing this cluster already, and another. */
-export const known: FileSummary = {
+export const known: KubeconfigSummary = {
   clusters: [
     { name: 'homelab', server: offered.server, isSame: false },
     { name: 'work', server: 'https://work.example:6443', isSame: false },
@@ -37,7 +37,7 @@ export interface KubeconfigLab extends KubeconfigSource {
 }
 
 /** The source as the page sees it: plans are real, files are not. */
-export function kubeconfigLab(file: FileSummary | null, state: Partial<KubeconfigState> = {}): KubeconfigLab {
+export function kubeconfigLab(file: KubeconfigSummary | null, state: Partial<KubeconfigState> = {}): KubeconfigLab {
   const store = createStore<KubeconfigState>()(() => ({
     isReading: false,
     offered,

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { FileSummary } from '../../../source/domain/kubeconfig/types.ts';
+import type { KubeconfigSummary } from '../../../source/domain/kubeconfig/types.ts';
 import type { KubeconfigState } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -19,13 +19,13 @@ async function open(lab: KubeconfigLab, size: { readonly columns?: number; reado
   return frame;
 }
 
-const wide: FileSummary = {
+const wide: KubeconfigSummary = {
   ...known,
   contexts: [...known.contexts, { name: '本番クラスター管理者'.repeat(4), cluster: 'homelab', user: 'admin@homelab' }],
 };
 
 const cases: Readonly<
-  Record<string, { readonly file: FileSummary | null; readonly state?: Partial<KubeconfigState> }>
+  Record<string, { readonly file: KubeconfigSummary | null; readonly state?: Partial<KubeconfigState> }>
 > = {
   'no file yet': { file: null },
   'there already': { file: known },

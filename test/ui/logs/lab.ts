@@ -1,6 +1,6 @@
-import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import type { LinePlace } from '../../../source/domain/logs/order.ts';
-import { type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
+import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
+import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import { type LogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import {
   initialLogView,
   type LineHeightGetter,
@@ -11,11 +11,11 @@ import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
-export const kubelet = serviceLog('192.168.1.101', 'kubelet');
-export const etcd = serviceLog('192.168.1.101', 'etcd');
+export const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
+export const etcd = serviceLogSource('192.168.1.101', 'etcd');
 
-export const textAt = ({ ring, line }: LinePlace): string => ring.text(line);
-export const texts = (places: Iterable<LinePlace>): readonly string[] => [...places].map(textAt);
+export const textAt = ({ ring, line }: LogLinePosition): string => ring.text(line);
+export const texts = (places: Iterable<LogLinePosition>): readonly string[] => [...places].map(textAt);
 
 /** "line FROM" to "line TO", a second apart. */
 export function numbered(from: number, to: number): readonly string[] {
@@ -25,7 +25,7 @@ export function numbered(from: number, to: number): readonly string[] {
   });
 }
 
-export const numberOf = (place: LinePlace): number => Number(textAt(place).split(' ').at(-1));
+export const numberOf = (place: LogLinePosition): number => Number(textAt(place).split(' ').at(-1));
 
 /** A window of so many rows, where each line takes one. */
 export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): WindowSize => ({
@@ -49,7 +49,7 @@ export interface ReaderLab {
 
 /** A reader whose clock goes on by `msPerLook` whenever it is asked. */
 export function readerLab(options: { readonly memoryBytes?: number; readonly msPerLook?: number } = {}): ReaderLab {
-  const archive = createArchive(options.memoryBytes ?? 4_000_000);
+  const archive = createLogArchive(options.memoryBytes ?? 4_000_000);
   let now = 0;
   let waiting: (() => void) | null = null;
   let looked = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
-import { containerLog, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import { containerLogSource, getLogSourceKey, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { LogChoice, Picker } from '../../../source/ui/core/log-view.ts';
 import { chosenPart, listLogChoices, matching, toggleChoice } from '../../../source/ui/logs/picker.ts';
@@ -50,7 +50,7 @@ describe('the logs that can be chosen', () => {
 
   it('are kernel and events of workers of which no service is known', () => {
     const workers = ['10.0.0.1', '10.0.0.2'].map((address) =>
-      makeNode(address, { machineType: 'worker', services: loading, hostname: `worker-${address.at(-1)}` }),
+      makeNode(address, { machineType: 'worker', services: loadingState, hostname: `worker-${address.at(-1)}` }),
     );
     expect(labels(choices(workers))).toEqual([
       'the service under the cursor',
@@ -84,7 +84,7 @@ describe('the logs that can be chosen', () => {
     const all = choices([homelabNode('ryzen')], { containers: { '192.168.1.101': containers } });
     expect(labels(all).slice(-expected.length)).toEqual(expected);
     if (containers.state === 'read' && containers.found.length > 0) {
-      expect(all.at(-1)?.sources).toEqual([containerLog('192.168.1.101', 'kube-system/a:b:2')]);
+      expect(all.at(-1)?.sources).toEqual([containerLogSource('192.168.1.101', 'kube-system/a:b:2')]);
     }
   });
 
@@ -113,7 +113,7 @@ describe('choosing', () => {
 
   it('takes all of a choice in, or out', () => {
     const chosen = toggleChoice([], one);
-    expect(chosen).toEqual([serviceLog('192.168.1.102', 'etcd')]);
+    expect(chosen).toEqual([serviceLogSource('192.168.1.102', 'etcd')]);
     const more = toggleChoice(chosen, everywhere);
     expect(more.map(({ address }) => address)).toEqual(['192.168.1.102', '192.168.1.101', '192.168.1.103']);
     expect(toggleChoice(more, one)).toHaveLength(2);
@@ -121,7 +121,7 @@ describe('choosing', () => {
   });
 
   it('tells whether all of a choice is in, some, or none', () => {
-    const keys = new Set([sourceKey(serviceLog('192.168.1.102', 'etcd'))]);
+    const keys = new Set([getLogSourceKey(serviceLogSource('192.168.1.102', 'etcd'))]);
     expect(chosenPart(everywhere, keys)).toBe('some');
     expect(chosenPart(one, keys)).toBe('all');
     expect(chosenPart(named(all, 'etcd · ryzen'), keys)).toBe('none');

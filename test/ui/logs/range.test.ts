@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogOrder } from '../../../source/domain/logs/order.ts';
+import type { LogSequence } from '../../../source/domain/logs/order.ts';
 import { keptMarks, linePlacesIn, nextMark, rangeEnds, takenPlaces, toggled } from '../../../source/ui/logs/range.ts';
 import { etcd, kubelet, numbered, readerLab, texts } from './lab.ts';
 
@@ -45,7 +45,7 @@ describe('the lines that are taken', () => {
     const { taken, at, pausedAt, reader } = setUp(5000);
     expect(taken({ pause: pausedAt(4998), selectionStart: at(1) })).toHaveLength(4998);
     let walks = 0;
-    const counted: LogOrder = {
+    const counted: LogSequence = {
       ...reader.everything,
       after: (...asked) => {
         walks++;

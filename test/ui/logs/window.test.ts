@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createArchive } from '../../../source/domain/logs/archive.ts';
-import { allLines, type LinePlace } from '../../../source/domain/logs/order.ts';
+import { createLogArchive } from '../../../source/domain/logs/archive.ts';
+import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
 import {
   createFollowWindow,
   fillDown,
@@ -14,15 +14,15 @@ import { appendLines } from '../../helpers/log-lines.ts';
 import { checkRows, kubelet, numbered, numberOf } from './lab.ts';
 
 function logOf(count: number, memoryBytes = 1_000_000) {
-  const archive = createArchive(memoryBytes);
+  const archive = createLogArchive(memoryBytes);
   appendLines(archive, kubelet, numbered(0, count - 1));
-  const order = allLines(archive);
+  const order = createFullSequence(archive);
   const ring = archive.open(kubelet);
-  const at = (line: number): LinePlace => ({ ring, line });
+  const at = (line: number): LogLinePosition => ({ ring, line });
   return { archive, order, at };
 }
 
-const numbers = (places: readonly LinePlace[]): readonly number[] => places.map(numberOf);
+const numbers = (places: readonly LogLinePosition[]): readonly number[] => places.map(numberOf);
 
 /** Lines 0 to 29, with the heights of each. */
 const heights = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 30, maxLength: 30 });
@@ -35,7 +35,7 @@ const sizes = fc.record({
 const log = logOf(30);
 const heightsBy =
   (list: readonly number[]) =>
-  ({ line }: LinePlace): number =>
+  ({ line }: LogLinePosition): number =>
     list[line] ?? 1;
 
 /** Line by line from `line` on, until so many rows are full. */
@@ -75,7 +75,7 @@ describe('the lines of a window', () => {
   });
 
   it('are none of an empty log', () => {
-    const empty = allLines(createArchive(1000));
+    const empty = createFullSequence(createLogArchive(1000));
     expect(fillDown(empty, null, 5, () => 1).places).toEqual([]);
     expect(findTopLine(empty, null, 5, () => 1)).toBeNull();
     expect(nearest(empty, log.at(3))).toBeNull();
@@ -138,7 +138,7 @@ describe('the window of a log that is followed', () => {
     follow.leave();
     expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(91);
     expect(numbers(follow.places(order, checkRows(20)))[0]).toBe(81);
-    expect(numbers(follow.places(allLines(archive), checkRows(20)))[0]).toBe(81);
+    expect(numbers(follow.places(createFullSequence(archive), checkRows(20)))[0]).toBe(81);
   });
 
   it('is full where more has come than a turn makes room for', () => {

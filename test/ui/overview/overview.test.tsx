@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
@@ -18,7 +18,7 @@ afterEach(unmountAllFrames);
 type Name = 'ryzen' | 'intel' | 'm1mac';
 const away = (name: Name): NodeRecord => homelabNode(name, {}, { contact: failingContact(2) });
 function failed(name: Name, ...ids: readonly string[]): NodeRecord {
-  const services = (lastValue(homelabNode(name).facts.services) ?? []).map((service) =>
+  const services = (getLastValue(homelabNode(name).facts.services) ?? []).map((service) =>
     ids.includes(service.id) ? { ...service, state: 'Failed', message: 'exit code 1' } : service,
   );
   return homelabNode(name, { services });

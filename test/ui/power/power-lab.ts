@@ -1,9 +1,9 @@
-import { lastValue } from '../../../source/domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../../source/domain/node.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../../source/domain/node.ts';
 import {
   type PowerCheck,
   type PowerCheckId,
-  type PowerNode,
+  type PowerNodePlan,
   type PowerPlan,
   type PowerRequest,
   powerCheckIds,
@@ -78,14 +78,14 @@ const does: Readonly<Record<PowerRequest['task']['kind'], readonly string[]>> = 
   ],
 };
 
-function nodeOf(request: PowerRequest, node: NodeRecord, isLast: boolean): PowerNode {
+function nodeOf(request: PowerRequest, node: NodeRecord, isLast: boolean): PowerNodePlan {
   const { address, facts } = node;
-  const role = roleOfNode(node);
+  const role = getNodeRole(node);
   return {
     address,
-    name: lastValue(facts.hostname) ?? address,
+    name: getLastValue(facts.hostname) ?? address,
     role,
-    version: lastValue(facts.version)?.talosVersion ?? null,
+    version: getLastValue(facts.version)?.talosVersion ?? null,
     command: {
       program: 'talosctl',
       command: commandOf(request),
@@ -103,7 +103,7 @@ export interface PlanParts {
   readonly checks?: readonly PowerCheck[];
   readonly verdict?: PowerPlan['verdict'];
   readonly afterwards?: readonly string[];
-  readonly confirmation?: PowerNode['confirmation'];
+  readonly confirmation?: PowerNodePlan['confirmation'];
 }
 
 /** A plan as one would come of the request: by simple rules of its own. */

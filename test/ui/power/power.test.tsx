@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { PowerRequest } from '../../../source/domain/power/types.ts';
-import { begin as beginMachine } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/machine.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
@@ -16,7 +16,7 @@ import { type FakePower, fakePower, type PlanParts, powerCheck } from './power-l
 
 afterEach(unmountAllFrames);
 
-const underWay = beginMachine({ ...homelabPlan, task: { kind: 'upgrade' } }).state;
+const underWay = initRunState({ ...homelabPlan, task: { kind: 'upgrade' } }).state;
 
 const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
 const escapeKey = '\u001b';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { RecoveryChange, RecoveryGuide, RecoveryResult } from '../../../source/domain/recovery/guide.ts';
+import type { RecoveryChange, RecoveryResult, RecoveryUi } from '../../../source/domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
@@ -29,7 +29,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
   const begun: RecoveryRequest[] = [];
   const done: string[] = [];
   let running = Promise.withResolvers<void>();
-  async function work(request: RecoveryRequest, guide: RecoveryGuide): Promise<RecoveryResult> {
+  async function work(request: RecoveryRequest, guide: RecoveryUi): Promise<RecoveryResult> {
     begun.push(request);
     guide.phase('wipe');
     for (const turn of ['first', 'second']) {

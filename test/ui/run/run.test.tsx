@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { kernelLog } from '../../../source/domain/logs/source.ts';
-import { setOwnKeys } from '../../../source/domain/own-keys.ts';
+import { kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { setCustomKeys } from '../../../source/domain/own-keys.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { Faults } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
@@ -94,8 +94,8 @@ describe('the wait for the storage', () => {
 
 it('names the keys that the user has chosen', async () => {
   const { app } = await open(runViews.paused);
-  setOwnKeys({ 'run-skip': 'k', pause: 'z' });
-  onTestFinished(() => setOwnKeys({}));
+  setCustomKeys({ 'run-skip': 'k', pause: 'z' });
+  onTestFinished(() => setCustomKeys({}));
   // Draws it again.
   await app.press('l');
   expect(app.lastFrame()).toMatch(/^ z continue;.*^ k skip this node/ms);
@@ -438,7 +438,7 @@ describe('the logs of the run', () => {
     await app.press('l');
     expect(app.lastFrame()).toContain('talosctl says');
     await app.press('l');
-    app.showLines(kernelLog(intel), ['192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready']);
+    app.showLines(kernelLogSource(intel), ['192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready']);
     await app.press('');
     expect(app.lastFrame()).toContain('kernel log · intel');
     expect(app.lastFrame()).toContain('nvme nvme0: ready');

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { ImageName } from '../../../source/domain/tabs/containers.ts';
+import type { ImageListRow } from '../../../source/domain/tabs/containers.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -9,7 +9,7 @@ import { notTold, recordedReadings, renderTab, reported, stale } from '../../hel
 afterEach(unmountAllFrames);
 
 const key = wantedKey('images', 'cri');
-const image = (name: string, digit: string, bytes: number): ImageName => ({
+const image = (name: string, digit: string, bytes: number): ImageListRow => ({
   ...{ name, digest: `sha256:${digit.repeat(64)}`, bytes, createdAt: readAt, labels: null },
 });
 const images = [

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { Choices } from '../../../source/domain/preflight/plan.ts';
+import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { selectNodes } from '../../../source/state/selectors.ts';
 import { createPlanReader } from '../../../source/ui/pages/upgrade-view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -14,7 +14,7 @@ it('makes a plan again when the cluster, the survey or a choice has changed, and
     return planFor(selectNodes(cluster.getState().nodes), chosen);
   });
   const read = createPlanReader(cluster, upgrade);
-  const planOf = (chosen: Choices) => read({ choices: chosen, unknownNodes: null });
+  const planOf = (chosen: UpgradeChoices) => read({ choices: chosen, unknownNodes: null });
   const first = planOf(choices);
   expect(planOf(choices)).toBe(first);
   expect(made).toBe(1);

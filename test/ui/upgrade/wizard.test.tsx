@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { loading } from '../../../source/domain/loaded.ts';
-import type { Check, Choices } from '../../../source/domain/preflight/plan.ts';
-import { initialSurvey, type Survey } from '../../../source/domain/preflight/survey.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
+import type { Check, UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
+import { createEmptySurvey, type PlanSurvey } from '../../../source/domain/preflight/survey.ts';
 import { extendReleases } from '../../../source/domain/releases.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -20,12 +20,12 @@ const backtab = '\u001b[Z';
 interface Opened {
   readonly app: AppFrame;
   readonly upgrade: FakeUpgrade;
-  readonly chosen: () => Choices;
+  readonly chosen: () => UpgradeChoices;
 }
 
 interface Options {
-  readonly checks?: (chosen: Choices, survey: Survey) => readonly Check[];
-  readonly defaults?: Choices;
+  readonly checks?: (chosen: UpgradeChoices, survey: PlanSurvey) => readonly Check[];
+  readonly defaults?: UpgradeChoices;
   readonly readOnly?: boolean;
   readonly production?: boolean;
   readonly columns?: number;
@@ -199,7 +199,7 @@ describe('the way through', () => {
   });
 
   it('is what is shown first where the program was asked for it, with what was typed about nodes', async () => {
-    const typed = Promise.withResolvers<Choices>();
+    const typed = Promise.withResolvers<UpgradeChoices>();
     const upgrade = fakeUpgrade(
       (chosen) => planFor(homelabNodes, chosen),
       choices,
@@ -277,7 +277,7 @@ describe('the target', () => {
       ...choices,
       target: { version: null, image: null },
     });
-    const unread = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, version: loading } }));
+    const unread = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, version: loadingState } }));
     const app = await renderApp(clusterOf(unread), { upgrade });
     await app.press('u\r');
     expect(footer(app)).toContain('↵: still loading the versions');
@@ -406,7 +406,7 @@ describe('the nodes', () => {
 const lost = finding('blocked', 'extensions would be gone', { address: intel, canOverride: true });
 
 /** `images` refuses intel and m1mac until both are overridden. */
-function refusals({ overrides }: Choices): readonly Check[] {
+function refusals({ overrides }: UpgradeChoices): readonly Check[] {
   const of = (address: string) => ({
     ...lost,
     address,
@@ -487,7 +487,7 @@ describe('the preflight', () => {
 
   it('shows the pulls as they are run: through the endpoint in use, with the talosctl that asks', async () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
-    upgrade.survey.setState(initialSurvey([{ path: '/opt/talosctl', minor: null }]));
+    upgrade.survey.setState(createEmptySurvey([{ path: '/opt/talosctl', minor: null }]));
     const app = await renderApp(clusterOf(homelabNodes, { endpoint: '192.168.1.103' }), { upgrade });
     await app.press('u3P');
     expect(app.lastFrame()).toContain('/opt/talosctl -e 192.168.1.103 -n 192.168.1.102 image pull');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
-import type { Container, ContainerUse } from '../../../source/domain/tabs/containers.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
+import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
 import { podReportSchema } from '../../../source/kubernetes/node-pods.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
@@ -17,7 +17,7 @@ describe.each(recordedVersions())('containers of talosctl %s', (version) => {
   it('tell what each uses now', () => {
     const readings = recordedReadings(version, 'containers');
     const key = wantedKey('podStats');
-    const before = (readings[key] && (lastValue(readings[key].loaded) as readonly ContainerUse[])) ?? [];
+    const before = (readings[key] && (getLastValue(readings[key].loaded) as readonly ContainerUsage[])) ?? [];
     const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
     const at = readings[key]?.at ?? 0;
     const later = { ...reported(now, at + 10_000), previous: { value: before, at } };

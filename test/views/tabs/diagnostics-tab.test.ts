@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { newNode } from '../../../source/domain/node.ts';
+import { createNodeRecord } from '../../../source/domain/node.ts';
 import { findingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
 import { tabs } from '../../../source/views/tabs/tabs.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
@@ -214,7 +214,7 @@ describe('a node that', () => {
   });
 
   it('was never asked has nothing that is claimed', () => {
-    const { summary, sections } = sheetOf('diagnostics', {}, withNode(newNode(ryzen, ['talosconfig'])));
+    const { summary, sections } = sheetOf('diagnostics', {}, withNode(createNodeRecord(ryzen, ['talosconfig'])));
     expect(summary).toMatch(/^no data; 12 of 12 checks still running$/);
     expect(sections[0]?.rows).toEqual([]);
   });

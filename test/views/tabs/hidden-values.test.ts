@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { hiddenMark } from '../../../source/domain/tabs/secrets.ts';
+import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import { hidesSecret, hidesSpec, hideValues } from '../../../source/views/tabs/resources-tab.ts';
 
 const resource = (spec: string): string =>
@@ -38,7 +38,12 @@ describe('secrets in the YAML of a resource', () => {
     const hidden = hideValues(text, hidesSecret);
     expect(hidden).not.toContain('s3cret');
     expect(parse(hidden)).toMatchObject({
-      spec: { hostname: 'ryzen', token: hiddenMark, port: 443, list: [{ name: 'a', token: hiddenMark }, {}] },
+      spec: {
+        hostname: 'ryzen',
+        token: hiddenSecretText,
+        port: 443,
+        list: [{ name: 'a', token: hiddenSecretText }, {}],
+      },
     });
   });
 
@@ -46,19 +51,19 @@ describe('secrets in the YAML of a resource', () => {
     const pem = '-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n';
     const text = resource(stringify({ spec: { a: pem, b: btoa(pem), c: 'open' } }));
     const hidden = hideValues(text, hidesSecret);
-    expect(parse(hidden).spec).toEqual({ a: hiddenMark, b: hiddenMark, c: 'open' });
+    expect(parse(hidden).spec).toEqual({ a: hiddenSecretText, b: hiddenSecretText, c: 'open' });
   });
 
   it('of a sensitive type every value of the spec is hidden but a switch', () => {
     const text = resource('spec:\n    a: x\n    b: 17\n    c: true\n    d: [y, {e: z}]\n    f: ""');
     expect(parse(hideValues(text, hidesSpec)).spec).toEqual({
-      a: hiddenMark,
-      b: hiddenMark,
+      a: hiddenSecretText,
+      b: hiddenSecretText,
       c: true,
-      d: [hiddenMark, { e: hiddenMark }],
+      d: [hiddenSecretText, { e: hiddenSecretText }],
       f: '',
     });
-    expect(hideValues(resource('spec: x'), hidesSpec)).toBe(resource(`spec: ${hiddenMark}`));
+    expect(hideValues(resource('spec: x'), hidesSpec)).toBe(resource(`spec: ${hiddenSecretText}`));
   });
 
   it.each([
@@ -68,8 +73,8 @@ describe('secrets in the YAML of a resource', () => {
     ['with a comment behind a value', 'spec:\n    a: b # s3cret'],
     ['of several documents', 'spec:\n    a: b\n---\ntoken: s3cret'],
   ])('YAML %s is hidden whole from its spec on', (_, spec) => {
-    expect(hideValues(resource(spec), hidesSecret)).toBe(resource(`spec: ${hiddenMark}`));
-    expect(hideValues('- [', hidesSecret)).toBe(hiddenMark);
+    expect(hideValues(resource(spec), hidesSecret)).toBe(resource(`spec: ${hiddenSecretText}`));
+    expect(hideValues('- [', hidesSecret)).toBe(hiddenSecretText);
   });
 
   it('never stand in what is shown, whatever they are', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
-import type { DeviceCounters, Link } from '../../../source/domain/tabs/network.ts';
+import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import { readNeighbors } from '../../../source/talosctl/parse/network.ts';
 import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
@@ -43,7 +43,7 @@ describe.each(recordedVersions())('the network with talosctl %s', (version) => {
   });
 });
 
-const port = (name: string, index: number, more: Partial<Link> = {}): Link => ({
+const port = (name: string, index: number, more: Partial<NetworkLink> = {}): NetworkLink => ({
   name,
   index,
   type: 'ether',

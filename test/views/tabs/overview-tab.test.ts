@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { awayMark } from '../../../source/domain/meters/series.ts';
-import { type NodeRecord, newNode } from '../../../source/domain/node.ts';
-import type { DeviceCounters, Link } from '../../../source/domain/tabs/network.ts';
+import { outageMark } from '../../../source/domain/meters/series.ts';
+import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
+import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -68,7 +68,7 @@ describe('the state in the overview', () => {
   });
 
   it('tells of a node that has never answered what others say of it, and makes up nothing', () => {
-    const unread = newNode(ryzen, ['members', 'etcd']);
+    const unread = createNodeRecord(ryzen, ['members', 'etcd']);
     const node = {
       ...unread,
       announced: { hostname: 'ryzen', role: 'controlplane', addresses: [ryzen, 'fd00::1'] },
@@ -140,7 +140,7 @@ describe('the state in the overview', () => {
 describe('the load in the overview', () => {
   it('has the last minutes, once there are some', () => {
     const state = clusterOf([homelabNode('ryzen', {}, { cpuPercent: 12 })]);
-    const meters = metersEnding(ryzen, [50], { memory: [2, 40, awayMark, 12] });
+    const meters = metersEnding(ryzen, [50], { memory: [2, 40, outageMark, 12] });
     const text = textOf({}, { state: { ...state, meters } });
     expect(text).toContain('memory | 25 %, 8 GiB of 32 GiB | ▁▄ ▁ | 2 % to 40 % in 4 min');
     expect(text).toContain('CPU | 12 % |  | ');
@@ -167,7 +167,7 @@ describe('the load in the overview', () => {
   });
 });
 
-const eth: Link = {
+const eth: NetworkLink = {
   name: 'eth0',
   index: 2,
   type: 'ether',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -13,7 +13,7 @@ const key = wantedKey('processes');
 function twice(version: string): Readings {
   const readings = recordedReadings(version, 'processes');
   const first = readings[key];
-  const before = (first && (lastValue(first.loaded) as readonly Process[])) ?? [];
+  const before = (first && (getLastValue(first.loaded) as readonly Process[])) ?? [];
   const now = before.map((one) => (one.command.includes('etcd') ? { ...one, cpuSeconds: one.cpuSeconds + 1 } : one));
   const at = first?.at ?? 0;
   return { [key]: { ...reported(now, at + 2000), previous: { value: before, at } } };

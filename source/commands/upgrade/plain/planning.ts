@@ -1,9 +1,9 @@
 import type { UpgradeTarget } from '../../../domain/image-reference.ts';
-import { lastValue } from '../../../domain/loaded.ts';
-import type { Choices, NodePlan, Plan } from '../../../domain/preflight/plan.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import type { NodePlan, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../../domain/releases.ts';
-import { targetsFor } from '../../../domain/upgrade/targets.ts';
-import { counted } from '../../../domain/words.ts';
+import { suggestTargets } from '../../../domain/upgrade/targets.ts';
+import { pluralize } from '../../../domain/words.ts';
 import { readTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { selectNodes } from '../../../state/selectors.ts';
@@ -55,13 +55,13 @@ function targetFrom(text: string, releases: ReleaseTable): UpgradeTarget | { rea
 const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /** Asks for a target unless the command line or the configuration sets one. Returns null if the user quits. */
-export async function askForTarget(planning: Planning, choices: Choices): Promise<Choices | null> {
+export async function askForTarget(planning: Planning, choices: UpgradeChoices): Promise<UpgradeChoices | null> {
   const { dialogue, upgrade, cluster } = planning;
   if (isNamed(choices.target)) return choices;
   const nodes = selectNodes(cluster.getState().nodes);
-  const versions = nodes.map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
-  const suggested = targetsFor(versions, upgrade.releases);
-  const options = suggested.map(({ version, note, steps }) => option(version, `${note}, ${counted(steps, 'step')}`));
+  const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
+  const suggested = suggestTargets(versions, upgrade.releases);
+  const options = suggested.map(({ version, note, steps }) => option(version, `${note}, ${pluralize(steps, 'step')}`));
   for (;;) {
     const answer = await dialogue.ask({
       key: 'target',
@@ -97,10 +97,10 @@ function nodeLine({ name, address, role, from, to, part, place }: NodePlan, numb
   return `${number}: ${called}, ${roleText(role)}, ${from ?? '?'} to ${to ?? '?'}${reason}`;
 }
 
-const upgraded = ({ nodes }: Plan): readonly NodePlan[] => nodes.filter(({ part }) => part === 'upgrade');
+const upgraded = ({ nodes }: UpgradePlan): readonly NodePlan[] => nodes.filter(({ part }) => part === 'upgrade');
 
 /** Lists the upgrade path, then the nodes in order, including those that are not upgraded. */
-function planLines(plan: Plan): readonly string[] {
+function planLines(plan: UpgradePlan): readonly string[] {
   const going = upgraded(plan);
   const steps = plan.path.steps.length > 1 ? pathLines(plan.path, Number.POSITIVE_INFINITY).map(lineToText) : [];
   return [
@@ -124,7 +124,7 @@ async function pickNode(
 }
 
 /** Asks which node to exclude or include. */
-async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
+async function leaveOut(planning: Planning, plan: UpgradePlan, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const nodes = plan.nodes.filter(({ part }) => part === 'upgrade' || part === 'left out');
   const node = await pickNode(planning, 'exclude', 'Which node do you want to exclude or include?', nodes, backOption);
   if (!node) return choices;
@@ -136,7 +136,7 @@ async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promi
   };
 }
 
-async function moveNode(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
+async function moveNode(planning: Planning, plan: UpgradePlan, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const going = upgraded(plan);
   const node = await pickNode(planning, 'move', 'Which node?', going, backOption);
   if (!node) return choices;
@@ -150,7 +150,7 @@ async function moveNode(planning: Planning, plan: Plan, choices: Choices): Promi
   return { ...choices, sequence, canary: null };
 }
 
-async function reorder(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
+async function reorder(planning: Planning, plan: UpgradePlan, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const orders = [option('control planes first'), option('workers first'), option('move'), option('back')];
   const chosen = await pick(planning, 'order', ['Which order?'], orders);
   if (chosen === 0) return { ...choices, order: 'controlplanes-first', sequence: [] };
@@ -158,7 +158,7 @@ async function reorder(planning: Planning, plan: Plan, choices: Choices): Promis
   return chosen === 2 ? moveNode(planning, plan, choices) : choices;
 }
 
-async function chooseCanary(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
+async function chooseCanary(planning: Planning, plan: UpgradePlan, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const node = await pickNode(
     planning,
     'canary',
@@ -172,7 +172,7 @@ async function chooseCanary(planning: Planning, plan: Plan, choices: Choices): P
 const options = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => option(label));
 
 /** Lets the user choose and order the nodes until they continue. Returns null if they quit. */
-export async function chooseNodes(planning: Planning, given: Choices): Promise<Choices | null> {
+export async function chooseNodes(planning: Planning, given: UpgradeChoices): Promise<UpgradeChoices | null> {
   let choices = given;
   for (;;) {
     const plan = planning.upgrade.plan(choices);

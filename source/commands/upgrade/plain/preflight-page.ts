@@ -1,5 +1,5 @@
-import { openBlockers } from '../../../domain/preflight/finding.ts';
-import type { Check, Choices, Plan } from '../../../domain/preflight/plan.ts';
+import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
+import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
 import { planVerdict } from '../../../ui/pages/plan-lines.ts';
 import { option } from '../../shared/question.ts';
@@ -7,7 +7,7 @@ import { backOption, type Planning, pick } from './planning.ts';
 
 function findingLines(
   { address, concerns, reason, remedy, isOverridden, status }: Finding,
-  plan: Plan,
+  plan: UpgradePlan,
 ): readonly string[] {
   const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
   const about = name === null || concerns.length === 0 || reason.includes(name) ? '' : `${name}: `;
@@ -18,7 +18,7 @@ function findingLines(
 }
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function checkLines({ title, status, summary, findings }: Check, plan: Plan): readonly string[] {
+function checkLines({ title, status, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
     `check ${title}: ${status}${isSummaryRepeated ? '' : `: ${summary}`}`,
@@ -27,7 +27,7 @@ function checkLines({ title, status, summary, findings }: Check, plan: Plan): re
 }
 
 /** Formats the checks whose result is new or has changed. */
-function changedCheckLines(before: Plan | null, now: Plan): readonly string[] {
+function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readonly string[] {
   return now.checks.flatMap((check) => {
     const old = before?.checks.find(({ id }) => id === check.id);
     const isSame = JSON.stringify(old) === JSON.stringify(check);
@@ -35,7 +35,7 @@ function changedCheckLines(before: Plan | null, now: Plan): readonly string[] {
   });
 }
 
-const listPendingCheckTitles = ({ checks }: Plan): readonly string[] =>
+const listPendingCheckTitles = ({ checks }: UpgradePlan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
 
 /** The user overrides such a blocker by typing the node's name. */
@@ -47,9 +47,9 @@ interface Overridable {
   readonly finding: Finding;
 }
 
-function listOverridableBlockers({ checks, nodes }: Plan): readonly Overridable[] {
+function listOverridableBlockers({ checks, nodes }: UpgradePlan): readonly Overridable[] {
   return checks.flatMap((check) =>
-    openBlockers(check.findings).flatMap((finding) => {
+    listOpenBlockers(check.findings).flatMap((finding) => {
       const { address } = finding;
       if (address === null) return [];
       const name = nodes.find((node) => node.address === address)?.name ?? address;
@@ -66,7 +66,7 @@ const readingMs = 180_000;
 const lifeMs = 60_000;
 
 interface LastPrintedPlan {
-  plan: Plan | null;
+  plan: UpgradePlan | null;
 }
 
 function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
@@ -82,7 +82,11 @@ interface Watch {
 }
 
 /** Prints each check when its result is known or changes, until stopped. */
-function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices, printed: LastPrintedPlan): Watch {
+function watchChecks(
+  { dialogue, upgrade, cluster }: Planning,
+  choices: UpgradeChoices,
+  printed: LastPrintedPlan,
+): Watch {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
   const life = setInterval(() => void dialogue.say(preflightStatusLines(printed)), lifeMs);
@@ -118,7 +122,7 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
 }
 
 /** Asks the user to type the name of the node that the blocker concerns. */
-async function override(planning: Planning, choices: Choices, one: Overridable): Promise<Choices> {
+async function override(planning: Planning, choices: UpgradeChoices, one: Overridable): Promise<UpgradeChoices> {
   const answer = await planning.dialogue.ask({
     key: `override ${one.check.id} ${one.address} ${one.finding.key}`,
     text: [`check ${one.check.title}:`, one.finding.reason],
@@ -134,7 +138,7 @@ async function override(planning: Planning, choices: Choices, one: Overridable):
   };
 }
 
-async function overrideOne(planning: Planning, choices: Choices): Promise<Choices> {
+async function overrideOne(planning: Planning, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const open = listOverridableBlockers(planning.upgrade.plan(choices));
   if (open.length === 0) {
     await planning.dialogue.say(['none of the findings can be overridden']);
@@ -149,10 +153,10 @@ async function overrideOne(planning: Planning, choices: Choices): Promise<Choice
 
 const options = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => option(label));
 
-type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: Choices } | { readonly next: 'quit' };
+type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices } | { readonly next: 'quit' };
 
 /** Prints the checks as their results arrive, until the user leaves or continues with nothing blocked. */
-export async function preflight(planning: Planning, given: Choices): Promise<Preflight> {
+export async function preflight(planning: Planning, given: UpgradeChoices): Promise<Preflight> {
   const { dialogue, upgrade, refresh } = planning;
   const printed: LastPrintedPlan = { plan: null };
   let choices = given;

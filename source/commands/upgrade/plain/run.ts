@@ -1,4 +1,4 @@
-import type { Choices } from '../../../domain/preflight/plan.ts';
+import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../../program/program-options.ts';
@@ -11,7 +11,7 @@ import { finishManifests } from '../../upgrade-k8s/manifests.ts';
 import { upgradePlainly } from './upgrade-plainly.ts';
 
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
-type Prepare = (setup: ClusterSetup, talk: PlainSession, choices: Choices) => Promise<Choices | number>;
+type Prepare = (setup: ClusterSetup, talk: PlainSession, choices: UpgradeChoices) => Promise<UpgradeChoices | number>;
 
 /** Returns the exit code. @throws AppError if no upgrade can be planned */
 async function upgradeCluster(

@@ -1,6 +1,6 @@
-import { lastValue } from '../../../domain/loaded.ts';
-import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../../domain/node.ts';
-import type { Choices, Plan } from '../../../domain/preflight/plan.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../../../domain/node.ts';
+import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { whenIs } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
@@ -13,7 +13,7 @@ import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
 import { preflight } from './preflight-page.ts';
 
 /** Lists every command of the plan under the title of its step. */
-function commandLines({ steps, nodes }: Plan, shown: UpgradeSource['shown']): readonly string[] {
+function commandLines({ steps, nodes }: UpgradePlan, shown: UpgradeSource['shown']): readonly string[] {
   return steps.flatMap(({ title, commands }) => [
     `${title}:`,
     ...nodes.flatMap(({ name, command, meanwhile }) =>
@@ -32,7 +32,7 @@ const text: readonly string[] = [
 const options = ['start', 'back', 'quit'].map((label) => option(label));
 
 /** Shows the commands, and asks until the run starts or the user goes back or quits. */
-async function startRun(planning: Planning, choices: Choices): Promise<'begun' | 'preflight' | 'quit'> {
+async function startRun(planning: Planning, choices: UpgradeChoices): Promise<'begun' | 'preflight' | 'quit'> {
   const { dialogue, upgrade } = planning;
   await dialogue.say(commandLines(upgrade.plan(choices), upgrade.shown));
   for (;;) {
@@ -47,7 +47,7 @@ async function startRun(planning: Planning, choices: Choices): Promise<'begun' |
 }
 
 /** Leads the user from choosing a target to starting the run. Returns true if a run has started. */
-async function planRun(planning: Planning, given: Choices): Promise<boolean> {
+async function planRun(planning: Planning, given: UpgradeChoices): Promise<boolean> {
   let choices = await askForTarget(planning, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {
@@ -75,12 +75,12 @@ export interface PlainOptions extends Planning {
   readonly isNamed?: boolean;
   readonly now: () => number;
   /** Changes the choices before a new run is planned. If it returns an exit code, nothing is planned. */
-  readonly prepare?: ((choices: Choices) => Promise<Choices | number>) | undefined;
+  readonly prepare?: ((choices: UpgradeChoices) => Promise<UpgradeChoices | number>) | undefined;
 }
 
 function nodeLines({ cluster }: Planning): readonly string[] {
   return selectNodes(cluster.getState().nodes).map((node) => {
-    const version = lastValue(node.facts.version)?.talosVersion;
+    const version = getLastValue(node.facts.version)?.talosVersion;
     if (version !== undefined) return `${nodeName(node)}: ${version}`;
     const { error } = node.contact;
     return `${nodeName(node)}: ${error ? `not responding: ${error.message}` : 'version unknown'}`;
@@ -98,7 +98,7 @@ async function printNodeVersions(options: PlainOptions): Promise<void> {
 }
 
 /** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */
-const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;
+const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
 
 /** This leaves time for two requests to a node that does not respond. */
 const heardMs = 30_000;
@@ -115,11 +115,11 @@ async function whenHeard({ cluster }: PlainOptions): Promise<void> {
  * @returns the choices from the command line, or null if a run exists
  * @throws AppError if no node responds, or if the command line names an unknown node
  */
-async function connect(options: PlainOptions): Promise<Choices | null> {
+async function connect(options: PlainOptions): Promise<UpgradeChoices | null> {
   const { dialogue, upgrade, cluster } = options;
   const { run } = upgrade;
   const { context, clusterName } = cluster.getState();
-  const name = lastValue(clusterName) ?? context;
+  const name = getLastValue(clusterName) ?? context;
   const unfinished = run.unfinished(name);
   await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
   dialogue.setStatusLines(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
@@ -158,7 +158,7 @@ export async function upgradePlainly(options: PlainOptions): Promise<number> {
   return planAndRun(options, others);
 }
 
-async function planAndRun(options: PlainOptions, given: Choices): Promise<number> {
+async function planAndRun(options: PlainOptions, given: UpgradeChoices): Promise<number> {
   const { dialogue, upgrade, now, prepare } = options;
   const choices = prepare ? await prepare(given) : given;
   if (typeof choices === 'number') return choices;
@@ -167,7 +167,7 @@ async function planAndRun(options: PlainOptions, given: Choices): Promise<number
 }
 
 /** Returns the command line's choices if it names nodes that the finished run did not cover, or else null. */
-async function choicesForOthers({ isNamed, upgrade, cluster }: PlainOptions): Promise<Choices | null> {
+async function choicesForOthers({ isNamed, upgrade, cluster }: PlainOptions): Promise<UpgradeChoices | null> {
   const view = upgrade.run.getState();
   if (!isNamed || view.kind !== 'ours' || !upgrade.commandLine) return null;
   const { plan } = view.run.state;

@@ -1,5 +1,5 @@
-import { lastValue } from '../../../domain/loaded.ts';
-import { storageProblem } from '../../../domain/storage/obstacles.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { getStorageReadProblem } from '../../../domain/storage/obstacles.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
@@ -37,7 +37,8 @@ function isHealthKnown(state: ClusterState): boolean {
 /** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
 export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailable(before) : [], selectUnavailable(now)];
-  const isRead = now.storage?.status === 'ok' && now.storage.value.every((system) => storageProblem(system) === null);
+  const isRead =
+    now.storage?.status === 'ok' && now.storage.value.every((system) => getStorageReadProblem(system) === null);
   return [
     ...current.filter(({ key }) => !old.some((one) => one.key === key)).map(({ message }) => message),
     ...old
@@ -98,7 +99,7 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
   const { store } = engine;
   showReleases(store, setup);
   openTimeline(engine, setup).keepUpdated();
-  await printLines([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
+  await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
   void printLines(summaryLines(store.getState()));
   const stop = reportHealthChanges({

@@ -1,15 +1,23 @@
-import { isDrainedFor } from '../../upgrade-k8s/images.ts';
+import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import {
-  cordonReasons,
   hasRebooted,
-  isCodeZero,
   isLeftCordoned,
+  isSuccessfulExit,
+  listCordonProblems,
   listHealthProblems,
-  notResponding,
-  waiting,
+  notRespondingVerdict,
+  pendingVerdict,
 } from '../health.ts';
-import type { Action, Before, Observation, Replacement, RunTask, StepEnd, StepVerdict } from '../types.ts';
-import type { ActionInfo, Kind, Turn } from './kind.ts';
+import type {
+  ConfigReplacement,
+  NodeBeforeStep,
+  RunAction,
+  RunNodeObservation,
+  RunTask,
+  StepVerdict,
+  TalosctlExit,
+} from '../types.ts';
+import type { ActionInfo, CurrentStep, StepKindDefinition } from './kind.ts';
 
 /** The `keep` action makes a trial configuration permanent. */
 export const keepActionInfo: ActionInfo = {
@@ -20,7 +28,7 @@ export const keepActionInfo: ActionInfo = {
   takesDown: false,
 };
 
-export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
+export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly kind: 'apply' }>> = {
   noun: 'configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',
@@ -32,8 +40,8 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
   judge({ task, node, before, step, now }) {
     const { action, end, isTrialOver = false } = step;
     const isMember = node.role === 'controlplane';
-    const isDrained = isDrainedFor(task.upgrade);
-    const verdict = verdictOfApply({
+    const isDrained = shouldDrainForStep(task.upgrade);
+    const verdict = assessApply({
       before,
       now,
       isMember,
@@ -52,8 +60,8 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;
     // A new image or static pod is not kept until it is healthy. Until then, the trial protects the node.
-    if (verdict.condition === 'on trial') return waiting('on its way', lacks);
-    return verdict.condition === 'configured' ? waiting('not well', lacks) : verdict;
+    if (verdict.condition === 'on trial') return pendingVerdict('on its way', lacks);
+    return verdict.condition === 'configured' ? pendingVerdict('not well', lacks) : verdict;
   },
   /** A configuration on trial must be kept next, and a staged one needs a reboot. */
   follows(condition, { action, end, isRevertChosen }) {
@@ -61,7 +69,7 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
     if (condition === 'on trial') return 'keep';
     return condition === 'staged' ? 'reboot' : null;
   },
-  canRetry: (turn) => !isApplied(turn),
+  canRetry: (turn) => !isAppliedExternally(turn),
   repairs: {
     reboot: {
       does: ({ own }) =>
@@ -72,28 +80,28 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
 };
 
 /** The static pods are unhealthy, but the user may still keep the trial, as they may have been broken before. */
-export function isKeptBack({ own: { before, seen, condition } }: Turn): boolean {
+export function isTrialHeldByPods({ own: { before, seen, condition } }: CurrentStep): boolean {
   const { pods, to } = before?.configuration ?? {};
   return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
 }
 
 /** Somebody else has made the new configuration permanent, so it only has to be accepted. */
-export function isApplied({ own: { before, seen, condition } }: Turn): boolean {
+export function isAppliedExternally({ own: { before, seen, condition } }: CurrentStep): boolean {
   const { active, disk } = seen?.configuration ?? {};
-  const wanted = before?.configuration?.to;
-  return condition === 'not as planned' && wanted !== undefined && active === wanted && disk === wanted;
+  const desired = before?.configuration?.to;
+  return condition === 'not as planned' && desired !== undefined && active === desired && disk === desired;
 }
 
 export interface ApplyCommandStatus {
-  readonly action: Action;
+  readonly action: RunAction;
   /** This is null while talosctl may still be running. */
-  readonly end: StepEnd | null;
+  readonly end: TalosctlExit | null;
   readonly isTrialOver: boolean;
 }
 
-interface Judged {
-  readonly before: Before;
-  readonly now: Observation;
+interface ApplyAssessmentInput {
+  readonly before: NodeBeforeStep;
+  readonly now: RunNodeObservation;
   /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
   /** If true, the run drained the node for this step, so the cordon is its own. */
@@ -102,87 +110,97 @@ interface Judged {
 }
 
 /** This identifies a configuration. If the disk is unreadable (before Talos 1.10), its content is inferred. */
-type Place = 'new' | 'old' | 'other';
+type ConfigVersion = 'new' | 'old' | 'other';
 
-const identifyConfigVersion = ({ from, to }: Replacement, digest: string): Place =>
+const identifyConfigVersion = ({ from, to }: ConfigReplacement, digest: string): ConfigVersion =>
   digest === to ? 'new' : digest === from ? 'old' : 'other';
 
 /** The verdict depends on which configuration is active and which one is on the disk. */
-export function verdictOfApply(judged: Judged): StepVerdict {
-  const { before, now, step } = judged;
-  if (!now.answers) return notResponding(now);
+export function assessApply(input: ApplyAssessmentInput): StepVerdict {
+  const { before, now, step } = input;
+  if (!now.answers) return notRespondingVerdict(now);
   const { active = null, disk = null } = now.configuration ?? {};
   if (active === null || !before.configuration) {
-    return waiting('on its way', ['its configuration cannot be read']);
+    return pendingVerdict('on its way', ['its configuration cannot be read']);
   }
   const { configuration } = before;
   const used = identifyConfigVersion(configuration, active);
-  const kept = disk === null ? assumedDisk(configuration, step) : identifyConfigVersion(configuration, disk);
-  const others = othersChange(configuration, used, kept, step);
-  if (others !== null) return { condition: 'not as planned', reasons: [others], isFinal: step.end !== null };
-  if (used === 'new' && kept === 'new') return settled(judged, configuration);
-  if (used === 'new') return onTrial(step);
-  return kept === 'new' ? staged(judged) : unchanged(step);
+  const stored = disk === null ? assumeConfigOnDisk(configuration, step) : identifyConfigVersion(configuration, disk);
+  const externalChange = describeExternalChange(configuration, used, stored, step);
+  if (externalChange !== null)
+    return { condition: 'not as planned', reasons: [externalChange], isFinal: step.end !== null };
+  if (used === 'new' && stored === 'new') return assessPermanentConfig(input, configuration);
+  if (used === 'new') return assessTrialConfig(step);
+  return stored === 'new' ? assessStagedConfig(input) : assessUnchangedConfig(step);
 }
 
 /** Describes how somebody else has changed the configuration and what that means, or returns null. */
-function othersChange({ method }: Replacement, used: Place, kept: Place, step: ApplyCommandStatus): string | null {
+function describeExternalChange(
+  { method }: ConfigReplacement,
+  used: ConfigVersion,
+  stored: ConfigVersion,
+  step: ApplyCommandStatus,
+): string | null {
   const isOnTrial = method === 'trial' && step.action === 'apply';
   // Any permanent change made during a trial builds on the trial, and so writes it to the disk.
-  if (used === 'new' && kept === 'new' && isOnTrial && step.end !== null) {
+  if (used === 'new' && stored === 'new' && isOnTrial && step.end !== null) {
     return 'somebody else has applied a configuration, which made the new one permanent: it does not revert. Keep it, or apply the previous one again';
   }
-  if (used !== 'other' && kept !== 'other') return null;
-  if (used === kept) {
+  if (used !== 'other' && stored !== 'other') return null;
+  if (used === stored) {
     return 'somebody else has applied another configuration: it is permanent and does not revert. Compare it with yours before you apply again';
   }
-  return kept === 'other'
+  return stored === 'other'
     ? 'somebody else has staged another configuration: it takes effect at the next reboot'
     : 'somebody else has another configuration on trial: after it, yours stays active until the next reboot';
 }
 
 /** Only a successful permanent change writes to the disk. */
-function assumedDisk({ method }: Replacement, { action, end }: ApplyCommandStatus): Place {
+function assumeConfigOnDisk({ method }: ConfigReplacement, { action, end }: ApplyCommandStatus): ConfigVersion {
   const isWritten = action !== 'apply' || method !== 'trial';
-  return isWritten && isCodeZero(end) ? 'new' : 'old';
+  return isWritten && isSuccessfulExit(end) ? 'new' : 'old';
 }
 
-function settled({ before, now, isMember, isDrained }: Judged, { method }: Replacement): StepVerdict {
+function assessPermanentConfig(
+  { before, now, isMember, isDrained }: ApplyAssessmentInput,
+  { method }: ConfigReplacement,
+): StepVerdict {
   const problems = listHealthProblems(before, { isMember }, now);
   // An immediate apply sets no cordon, so any cordon is somebody else's and is left alone.
-  const cordon = method === 'staged' || isDrained ? cordonReasons(before, now) : [];
+  const cordon = method === 'staged' || isDrained ? listCordonProblems(before, now) : [];
   if (problems.length === 0 && cordon.length > 0 && isLeftCordoned(before, now)) {
-    return waiting('left cordoned', cordon);
+    return pendingVerdict('left cordoned', cordon);
   }
-  if (problems.length + cordon.length > 0) return waiting('not well', [...problems, ...cordon]);
+  if (problems.length + cordon.length > 0) return pendingVerdict('not well', [...problems, ...cordon]);
   return { condition: 'configured', reasons: [], isFinal: true };
 }
 
 /** Any other command stops the trial's timer, even if that command is refused. */
-function onTrial({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
-  if (end === null) return waiting('on its way', []);
-  const isEndless = isTrialOver || (action !== 'apply' && !isCodeZero(end));
+function assessTrialConfig({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
+  if (end === null) return pendingVerdict('on its way', []);
+  const isEndless = isTrialOver || (action !== 'apply' && !isSuccessfulExit(end));
   return isEndless
     ? { condition: 'on trial, without an end', reasons: [], isFinal: true }
     : { condition: 'on trial', reasons: [], isFinal: false };
 }
 
-function staged({ before, now, step: { action, end } }: Judged): StepVerdict {
-  if (end === null) return waiting('on its way', []);
+function assessStagedConfig({ before, now, step: { action, end } }: ApplyAssessmentInput): StepVerdict {
+  if (end === null) return pendingVerdict('on its way', []);
   if (action !== 'reboot') return { condition: 'staged', reasons: [], isFinal: true };
   if (hasRebooted(before, now) === true) {
     const reasons = ['it has rebooted, but not with the new configuration'];
     return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
   }
-  if (isCodeZero(end) || now.stage !== 'running') return waiting('on its way', ['it has not rebooted yet']);
+  if (isSuccessfulExit(end) || now.stage !== 'running')
+    return pendingVerdict('on its way', ['it has not rebooted yet']);
   // If talosctl's exit code is unknown, its request may still take effect.
   return { condition: 'staged', reasons: ['it has not rebooted'], isFinal: end.kind === 'code' };
 }
 
-function unchanged({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
-  if (end === null) return waiting('on its way', []);
+function assessUnchangedConfig({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
+  if (end === null) return pendingVerdict('on its way', []);
   // After a failed apply, the configuration counts as reverted only if its trial is known to be over.
-  if (action === 'apply' && !isCodeZero(end) && !isTrialOver) {
+  if (action === 'apply' && !isSuccessfulExit(end) && !isTrialOver) {
     // If talosctl's exit code is unknown, its request may still take effect.
     return { condition: 'untouched', reasons: [], isFinal: end.kind === 'code' };
   }

@@ -1,22 +1,22 @@
 import type {
-  Action,
-  Before,
-  Condition,
-  Installed,
-  NodeState,
-  Observation,
-  RunNode,
+  InstallStatus,
+  NodeBeforeStep,
+  NodeCondition,
+  RunAction,
+  RunNodeObservation,
+  RunNodeState,
   RunPlan,
+  RunPlanNode,
   RunState,
   RunTask,
-  Step,
+  StepAttempt,
   StepVerdict,
 } from '../types.ts';
 
-export interface Turn {
+export interface CurrentStep {
   readonly task: RunTask;
-  readonly node: RunNode;
-  readonly own: NodeState;
+  readonly node: RunPlanNode;
+  readonly own: RunNodeState;
 }
 
 /** This describes an action that is started on a node, mainly for use in messages. */
@@ -34,11 +34,11 @@ export interface ActionInfo {
 }
 
 /** This holds a step in progress and the latest observation of its node. */
-export interface Judged<Task extends RunTask = RunTask> extends Turn {
+export interface StepAssessmentInput<Task extends RunTask = RunTask> extends CurrentStep {
   readonly task: Task;
-  readonly step: Step;
-  readonly before: Before;
-  readonly now: Observation;
+  readonly step: StepAttempt;
+  readonly before: NodeBeforeStep;
+  readonly now: RunNodeObservation;
 }
 
 export type HeadingWithDetails = readonly [heading: string, ...sentences: string[]];
@@ -46,45 +46,45 @@ export type HeadingWithDetails = readonly [heading: string, ...sentences: string
 /** This records how a node got into its condition. */
 export interface ConditionHistory {
   /** This is the last action that was started on the node. */
-  readonly action: Action;
+  readonly action: RunAction;
   /** This says what the last upgrade left on the disk. */
-  readonly installed: Installed;
+  readonly installed: InstallStatus;
   /** This is the last observation of the node. */
-  readonly seen: Observation | null;
+  readonly seen: RunNodeObservation | null;
 }
 
 /** A repair finishes or undoes a step that has failed. */
-interface Repair {
+interface RepairAction {
   /** Says what typing the node's name will do, if that differs from the action's default text. */
-  purpose?(node: RunNode): string;
+  purpose?(node: RunPlanNode): string;
   /** Says what happens after the confirmation, e.g. "reboots it". */
-  does(turn: Turn): string;
+  does(turn: CurrentStep): string;
 }
 
 /**
  * This holds everything that is specific to one kind of step. To add a kind, define it, list it in
  * `stepDefinitionByKind`, and add it to the journal's schema.
  */
-export interface Kind<Task extends RunTask = RunTask> extends ActionInfo {
+export interface StepKindDefinition<Task extends RunTask = RunTask> extends ActionInfo {
   /** A node is done once it reaches this condition. */
-  readonly wanted: Condition;
+  readonly wanted: NodeCondition;
   /** Whether an etcd snapshot is taken before the first node. */
-  needsPreparation(task: Task, node: RunNode): boolean;
+  needsPreparation(task: Task, node: RunPlanNode): boolean;
   /** Whether the machine stays powered off or wiped afterwards. The default is false. */
   staysAway?(task: Task): boolean;
   /** Returns the verdict so far, based on the state of the node and never on what talosctl claims. */
-  judge(judged: Judged<Task>): StepVerdict;
+  judge(input: StepAssessmentInput<Task>): StepVerdict;
   /** Returns the action that must be started next before the node is done, or null if there is none. */
-  follows?(condition: Condition, step: Step): Action | null;
+  follows?(condition: NodeCondition, step: StepAttempt): RunAction | null;
   /** Returns false if another attempt would change nothing. */
-  canRetry?(turn: Turn): boolean;
+  canRetry?(turn: CurrentStep): boolean;
   /** Whether the previous installation can be booted. The default is false. */
-  canRollBack?(state: RunState, turn: Turn): boolean;
-  readonly repairs?: { readonly [Name in Action]?: Repair };
+  canRollBack?(state: RunState, turn: CurrentStep): boolean;
+  readonly repairs?: { readonly [Name in RunAction]?: RepairAction };
   /** These override the default texts of conditions that mean something else for this kind. */
   readonly wording?: {
-    readonly [Name in Condition]?: (node: RunNode, history: ConditionHistory) => HeadingWithDetails;
+    readonly [Name in NodeCondition]?: (node: RunPlanNode, history: ConditionHistory) => HeadingWithDetails;
   };
 }
 
-export type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;
+export type RunTitleInput = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;

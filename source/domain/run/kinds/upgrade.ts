@@ -1,30 +1,30 @@
 import { compareMinors, getMinorVersion } from '../../minors.ts';
-import type { TalosStep } from '../../preflight/plan.ts';
-import { extensionName } from '../../schematic-change.ts';
+import type { TalosUpgradeStep } from '../../preflight/plan.ts';
+import { normalizeExtensionName } from '../../schematic-change.ts';
 import {
-  cordonReasons,
+  getOtherBootVersion,
   hasRebooted,
   isLeftCordoned,
+  listCordonProblems,
   listHealthProblems,
-  notResponding,
-  otherDefault,
-  stageReasons,
-  waiting,
+  listStageProblems,
+  notRespondingVerdict,
+  pendingVerdict,
 } from '../health.ts';
 import type {
-  Action,
-  Before,
-  Installed,
-  NodeState,
-  Observation,
-  RunNode,
+  InstallStatus,
+  NodeBeforeStep,
+  RunAction,
+  RunNodeObservation,
+  RunNodeState,
+  RunPlanNode,
   RunState,
-  StepEnd,
   StepVerdict,
+  TalosctlExit,
 } from '../types.ts';
-import type { Kind, Turn } from './kind.ts';
+import type { CurrentStep, StepKindDefinition } from './kind.ts';
 
-export const upgradeKind: Kind = {
+export const upgradeStepDefinition: StepKindDefinition = {
   noun: 'upgrade',
   participle: 'upgraded',
   gerund: 'upgrading',
@@ -36,11 +36,11 @@ export const upgradeKind: Kind = {
     const { action, end } = step;
     const installed = action === 'reboot' ? own.installed : step.installed;
     const verdict = assessUpgrade(before, getExpectedSystem(node, action), now, { end, installed });
-    return action === 'rollback' ? verdictOfRollback(node, verdict, now) : verdict;
+    return action === 'rollback' ? toRollbackVerdict(node, verdict, now) : verdict;
   },
   // If the failed version is still the default, a retry would keep it and delete the working installation.
-  canRetry: (turn) => !runsNewSystem(turn) && !isNewStillDefault(turn),
-  canRollBack: mayRollBack,
+  canRetry: (turn) => !isRunningNewSystem(turn) && !isNewStillDefault(turn),
+  canRollBack,
   repairs: {
     reboot: {
       purpose: ({ toVersion }) => `reboot it into ${toVersion}`,
@@ -69,14 +69,14 @@ export const upgradeKind: Kind = {
 };
 
 /** For the previous installation, only the version is known. */
-function getExpectedSystem(node: RunNode, action: Action): Expected {
+function getExpectedSystem(node: RunPlanNode, action: RunAction): ExpectedSystem {
   const isMember = node.role === 'controlplane';
   return action === 'rollback'
     ? { version: node.fromVersion, schematic: null, extensions: [], isMember }
     : { version: node.toVersion, schematic: node.schematic, extensions: node.extensions, isMember };
 }
 
-export interface Expected {
+export interface ExpectedSystem {
   readonly version: string;
   /** This is null if the image has no schematic or its schematic is unknown. */
   readonly schematic: string | null;
@@ -86,8 +86,8 @@ export interface Expected {
 
 export interface UpgradeCommandStatus {
   /** This is null while talosctl may still be running. */
-  readonly end: StepEnd | null;
-  readonly installed: Installed;
+  readonly end: TalosctlExit | null;
+  readonly installed: InstallStatus;
 }
 
 /**
@@ -95,69 +95,71 @@ export interface UpgradeCommandStatus {
  * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
 export function assessUpgrade(
-  before: Before,
-  expected: Expected,
-  now: Observation,
+  before: NodeBeforeStep,
+  expected: ExpectedSystem,
+  now: RunNodeObservation,
   step: UpgradeCommandStatus,
 ): StepVerdict {
-  if (!now.answers) return notResponding(now);
+  if (!now.answers) return notRespondingVerdict(now);
   const rebooted = hasRebooted(before, now);
-  if (rebooted === true) return afterBoot(before, expected, now, step);
-  if (step.end === null || now.stage !== 'running') return waiting('on its way', stageReasons(now));
-  if (rebooted === null) return waiting('perhaps installed', ['unknown whether it rebooted']);
+  if (rebooted === true) return assessAfterBoot(before, expected, now, step);
+  if (step.end === null || now.stage !== 'running') return pendingVerdict('on its way', listStageProblems(now));
+  if (rebooted === null) return pendingVerdict('perhaps installed', ['unknown whether it rebooted']);
   if (now.version !== null && now.version !== before.version) {
-    return waiting('on its way', [`reports ${now.version} but has not rebooted`]);
+    return pendingVerdict('on its way', [`reports ${now.version} but has not rebooted`]);
   }
-  return withoutBoot(before, expected, now, { ...step, end: step.end });
+  return assessWithoutBoot(before, expected, now, { ...step, end: step.end });
 }
 
-function afterBoot(
-  before: Before,
-  expected: Expected,
-  now: Observation,
+function assessAfterBoot(
+  before: NodeBeforeStep,
+  expected: ExpectedSystem,
+  now: RunNodeObservation,
   { installed }: UpgradeCommandStatus,
 ): StepVerdict {
-  const problems = [...listHealthProblems(before, expected, now), ...cordonReasons(before, now)];
-  if (now.version === null) return waiting('not well', ['its version is unknown', ...problems]);
+  const problems = [...listHealthProblems(before, expected, now), ...listCordonProblems(before, now)];
+  if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...problems]);
   const isFinal = now.stage === 'running';
   if (isOldSystem(before, expected, now)) {
     const prefix = installed === 'no' ? 'the installer failed: ' : '';
-    const reasons = [`${prefix}runs ${now.version} again`, ...defaultReasons(now), ...problems];
+    const reasons = [`${prefix}runs ${now.version} again`, ...listBootDefaultProblems(now), ...problems];
     return { condition: 'rolled back', reasons, isFinal };
   }
-  const faults = [...versionFaults(expected, now), ...systemFaults(expected, now)];
-  if (faults.length > 0) return { condition: 'not as planned', reasons: [...faults, ...problems], isFinal };
-  const untold = listUnverifiedFacts(expected, now);
-  if (untold.length === 0 && isWell(before, expected, now) && isLeftCordoned(before, now)) {
-    return waiting('left cordoned', problems);
+  const mismatches = [...listVersionMismatches(expected, now), ...listImageMismatches(expected, now)];
+  if (mismatches.length > 0) return { condition: 'not as planned', reasons: [...mismatches, ...problems], isFinal };
+  const unverified = listUnverifiedFacts(expected, now);
+  if (unverified.length === 0 && isNodeHealthy(before, expected, now) && isLeftCordoned(before, now)) {
+    return pendingVerdict('left cordoned', problems);
   }
-  if (untold.length + problems.length > 0) return waiting('not well', [...untold, ...problems]);
+  if (unverified.length + problems.length > 0) return pendingVerdict('not well', [...unverified, ...problems]);
   return { condition: 'upgraded', reasons: [], isFinal: true };
 }
 
-function defaultReasons(now: Observation): readonly string[] {
-  const version = otherDefault(now);
+function listBootDefaultProblems(now: RunNodeObservation): readonly string[] {
+  const version = getOtherBootVersion(now);
   return version === null ? [] : [`its next boot starts ${version}`];
 }
 
 /** If the versions are equal, the schematic identifies the previous installation. */
-function isOldSystem(before: Before, expected: Expected, now: Observation): boolean {
+function isOldSystem(before: NodeBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean {
   if (now.version !== before.version) return false;
   if (now.version !== expected.version) return true;
   const { schematic } = now;
   return schematic !== null && schematic === before.schematic && isOtherSchematic(expected, now);
 }
 
-const isOtherSchematic = (expected: Expected, { schematic }: Observation): boolean =>
+const isOtherSchematic = (expected: ExpectedSystem, { schematic }: RunNodeObservation): boolean =>
   expected.schematic !== null && schematic !== null && schematic !== expected.schematic;
 
-function versionFaults({ version }: Expected, now: Observation): readonly string[] {
+function listVersionMismatches({ version }: ExpectedSystem, now: RunNodeObservation): readonly string[] {
   return now.version === version ? [] : [`runs ${now.version}, not ${version}`];
 }
 
-function systemFaults(expected: Expected, now: Observation): readonly string[] {
-  const extensions = now.extensions?.map(extensionName);
-  const missing = extensions ? expected.extensions.filter((name) => !extensions.includes(extensionName(name))) : [];
+function listImageMismatches(expected: ExpectedSystem, now: RunNodeObservation): readonly string[] {
+  const extensions = now.extensions?.map(normalizeExtensionName);
+  const missing = extensions
+    ? expected.extensions.filter((name) => !extensions.includes(normalizeExtensionName(name)))
+    : [];
   return [
     ...(isOtherSchematic(expected, now) ? [`its schematic is ${now.schematic}, not ${expected.schematic}`] : []),
     ...missing.map((name) => `its extension ${name} is missing`),
@@ -165,25 +167,25 @@ function systemFaults(expected: Expected, now: Observation): readonly string[] {
 }
 
 /** These facts must be known before the node counts as upgraded. */
-function listUnverifiedFacts(expected: Expected, now: Observation): readonly string[] {
+function listUnverifiedFacts(expected: ExpectedSystem, now: RunNodeObservation): readonly string[] {
   return [
     ...(expected.schematic !== null && now.schematic === null ? ['its schematic is unknown'] : []),
     ...(expected.extensions.length > 0 && now.extensions === null ? ['its extensions are unknown'] : []),
   ];
 }
 
-const isWell = (before: Before, expected: Expected, now: Observation): boolean =>
+const isNodeHealthy = (before: NodeBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean =>
   listHealthProblems(before, expected, now).length === 0;
 
 /** Handles a node that still runs the old system after talosctl has exited. */
-function withoutBoot(
-  before: Before,
-  expected: Expected,
-  now: Observation,
-  step: UpgradeCommandStatus & { readonly end: StepEnd },
+function assessWithoutBoot(
+  before: NodeBeforeStep,
+  expected: ExpectedSystem,
+  now: RunNodeObservation,
+  step: UpgradeCommandStatus & { readonly end: TalosctlExit },
 ): StepVerdict {
   const problems = listHealthProblems(before, expected, now);
-  const reasons = [...problems, ...cordonReasons(before, now)];
+  const reasons = [...problems, ...listCordonProblems(before, now)];
   // If talosctl was killed, its exit code is unknown and its last request may still be in progress.
   if (step.installed === 'yes') {
     const isFinal = step.end.kind !== 'unknown';
@@ -194,20 +196,21 @@ function withoutBoot(
     };
   }
   if (step.installed === 'not known') {
-    return waiting('perhaps installed', ['unknown whether the new system was installed', ...reasons]);
+    return pendingVerdict('perhaps installed', ['unknown whether the new system was installed', ...reasons]);
   }
-  if (problems.length > 0) return waiting('not well', ['still runs the previous system', ...reasons]);
+  if (problems.length > 0) return pendingVerdict('not well', ['still runs the previous system', ...reasons]);
   return { condition: 'untouched', reasons, isFinal: !isLeftCordoned(before, now) };
 }
 
 /** Reinterprets an upgrade verdict for a rollback, which is meant to end on the old version. */
-function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation): StepVerdict {
+function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: RunNodeObservation): StepVerdict {
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':
       if (hasOnlyNewSchematic(node, now))
         return { ...verdict, condition: 'not as planned', reasons: ['still runs the new schematic'] };
-      if (otherDefault(now) !== null) return { ...verdict, condition: 'not as planned', reasons: defaultReasons(now) };
+      if (getOtherBootVersion(now) !== null)
+        return { ...verdict, condition: 'not as planned', reasons: listBootDefaultProblems(now) };
       return {
         condition: 'rolled back',
         reasons: [`runs ${node.fromVersion} again, as chosen`],
@@ -225,36 +228,36 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation
   }
 }
 
-const isNewStillDefault = ({ node, own }: Turn): boolean => otherDefault(own.seen) === node.toVersion;
+const isNewStillDefault = ({ node, own }: CurrentStep): boolean => getOtherBootVersion(own.seen) === node.toVersion;
 
 /** After an upgrade to the same version, only the schematic shows that the new installation runs. */
-const hasOnlyNewSchematic = (node: RunNode, seen: Observation | null): boolean =>
+const hasOnlyNewSchematic = (node: RunPlanNode, seen: RunNodeObservation | null): boolean =>
   node.fromVersion === node.toVersion && node.schematic !== null && seen?.schematic === node.schematic;
 
-const runsNewSchematic = ({ node, own }: Turn): boolean =>
+const isRunningNewSchematic = ({ node, own }: CurrentStep): boolean =>
   hasOnlyNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
 
 /** If so, another upgrade would only install the system that is already running. */
-function runsNewSystem(turn: Turn): boolean {
+function isRunningNewSystem(turn: CurrentStep): boolean {
   const { node, own } = turn;
   const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
-  return (runsTarget || runsNewSchematic(turn)) && own.condition !== 'not as planned';
+  return (runsTarget || isRunningNewSchematic(turn)) && own.condition !== 'not as planned';
 }
 
 /**
  * A rollback boots the non-default installation. That is the old version only if the new one is running or is the
  * default. Otherwise it is the one that failed to boot, or an even older one.
  */
-function mayRollBack(state: RunState, turn: Turn): boolean {
+function canRollBack(state: RunState, turn: CurrentStep): boolean {
   if (isNewStillDefault(turn)) return true;
   const { node, own } = turn;
   const runsNew =
-    (own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion) || runsNewSchematic(turn);
-  return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || isOldEtcdAround(state));
+    (own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion) || isRunningNewSchematic(turn);
+  return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || hasOldEtcdMember(state));
 }
 
 /** If the etcd minor changed, a rollback only works while another member still runs the old one. */
-function isOldEtcdAround({ plan, nodes, at }: RunState): boolean {
+function hasOldEtcdMember({ plan, nodes, at }: RunState): boolean {
   if (plan.etcdMinor !== 'changes') return plan.etcdMinor === 'same';
   return (
     plan.controlPlanesStaying > 0 ||
@@ -264,12 +267,12 @@ function isOldEtcdAround({ plan, nodes, at }: RunState): boolean {
         role === 'controlplane' &&
         image !== null &&
         hasOldEtcd(fromVersion, plan.step) &&
-        runsOld(nodes[index]),
+        isRunningOldSystem(nodes[index]),
     )
   );
 }
 
-function runsOld(node: NodeState | undefined): boolean {
+function isRunningOldSystem(node: RunNodeState | undefined): boolean {
   if (!node) return false;
   return node.starts === 0 || node.condition === 'untouched' || node.condition === 'rolled back';
 }
@@ -278,7 +281,7 @@ function runsOld(node: NodeState | undefined): boolean {
  * Whether a control plane with this version is sure to run the old etcd, in a step that changes the etcd minor. A step
  * never skips a Talos minor, and etcd changes only with a Talos minor.
  */
-export function hasOldEtcd(version: string, step: Pick<TalosStep, 'from'> | null): boolean {
+export function hasOldEtcd(version: string, step: Pick<TalosUpgradeStep, 'from'> | null): boolean {
   if (step === null) return false;
   const [own, oldest] = [getMinorVersion(version), getMinorVersion(step.from)];
   return own !== null && oldest !== null && compareMinors(own, oldest) <= 0;

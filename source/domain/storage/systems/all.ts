@@ -1,17 +1,17 @@
 import type { StorageReading } from '../types.ts';
-import { ceph } from './ceph.ts';
-import { longhorn } from './longhorn.ts';
-import { postgres } from './postgres.ts';
-import { type CoreObjects, emptyStorageState, type StorageSystem } from './system.ts';
+import { cephSystem } from './ceph.ts';
+import { longhornSystem } from './longhorn.ts';
+import { postgresSystem } from './postgres.ts';
+import { type CoreKubernetesObjects, emptyStorageState, type StorageSystem } from './system.ts';
 
 /** To support another system, declare it in a file of its own and add it here. */
-export const declaredSystems: readonly StorageSystem[] = [longhorn, ceph, postgres];
+export const supportedStorageSystems: readonly StorageSystem[] = [longhornSystem, cephSystem, postgresSystem];
 
 /** `objects` holds the parsed items of the system's lists, by resource name. */
-export function judgeSystem(
+export function evaluateStorageSystem(
   system: StorageSystem,
   objects: Readonly<Record<string, readonly unknown[]>>,
-  core: CoreObjects,
+  core: CoreKubernetesObjects,
 ): StorageReading {
   const { id, title } = system;
   return { id, title, state: { ...emptyStorageState, ...system.judge(objects, core) } };

@@ -1,82 +1,85 @@
-import { selects } from '../../label-selector.ts';
-import type { Damage } from '../types.ts';
+import { matchesLabelSelector } from '../../label-selector.ts';
+import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
-import { type CoreObjects, isServing, type StoragePod } from './system.ts';
+import { type CoreKubernetesObjects, isPodServing, type StoragePod } from './system.ts';
 
 /** This holds one CephCluster with the objects in its namespace. */
-export interface CephParts {
+export interface CephClusterContext {
   readonly cluster: CephCluster;
   /** The title is "Ceph", followed by the cluster's name if there are several. */
   readonly title: string;
   readonly isOnlyCluster: boolean;
   readonly osds: readonly StoragePod[];
-  readonly budgets: CoreObjects['budgets'];
+  readonly budgets: CoreKubernetesObjects['budgets'];
 }
 
-type Check = CephCluster['checks'][number];
+type CephHealthCheck = CephCluster['checks'][number];
 
-const unavailable = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/;
+const unavailableCodePattern = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/;
 /**
  * Other PG_ checks are left out because an overdue scrub loses no copy and can last for days. MGR_DOWN counts because
  * Ceph's figures are stale without a manager.
  */
-const degraded = /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
+const degradedCodePattern =
+  /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
 /** These codes concern keys, settings, versions and tools. Any other error may concern data, so a run waits for it. */
-const notAboutData =
+const nonDataCodePattern =
   /^(AUTH|MGR_MODULE|CEPHADM|UPGRADE|DASHBOARD|TELEMETRY|RECENT|MON_DISK)_|^(DAEMON_OLD_VERSION|OSD_OUT_OF_ORDER_FULL)$/;
 
-const pressing = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
+const urgentCodePattern = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
 
-const showDetails = 'run `ceph health detail` in the Rook toolbox';
+const healthDetailRemedy = 'run `ceph health detail` in the Rook toolbox';
 
-function getCheckSeverity({ code, severity }: Check, { isExternal }: CephCluster): Damage['gravity'] {
-  if (unavailable.test(code)) return 'unavailable';
+function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
+  if (unavailableCodePattern.test(code)) return 'unavailable';
   // No node of this cluster holds a copy of an external Ceph cluster's data.
   if (isExternal) return 'notice';
-  return degraded.test(code) || (severity === 'HEALTH_ERR' && !notAboutData.test(code)) ? 'degraded' : 'notice';
+  return degradedCodePattern.test(code) || (severity === 'HEALTH_ERR' && !nonDataCodePattern.test(code))
+    ? 'degraded'
+    : 'notice';
 }
 
 /** Rook passes on only Ceph's summary, e.g. "2 osds down", "1/3 mons down" or "… objects degraded (33.333%), …". */
-function parseCheckExtent({ code, message }: Check): number {
+function parseCheckExtent({ code, message }: CephHealthCheck): number {
   const figure = code === 'PG_DEGRADED' ? /([\d.]+)%/ : /\d+/;
   const [whole, part = whole] = figure.exec(message) ?? [];
   return Math.ceil(Number(part ?? 0));
 }
 
-function degradedData({ cluster, title }: CephParts, kind: string, message: string): Damage {
+function makeDegradedDamage({ cluster, title }: CephClusterContext, kind: string, message: string): DataDamage {
   return {
     key: `ceph/${kind}/${cluster.id}`,
     subject: title,
     gravity: 'degraded',
     message,
-    remedy: showDetails,
+    remedy: healthDetailRemedy,
   };
 }
 
-function reportedDamages(parts: CephParts): readonly Damage[] {
-  const { cluster, title } = parts;
+function listReportedDamages(context: CephClusterContext): readonly DataDamage[] {
+  const { cluster, title } = context;
   const { checks, health, isExternal } = cluster;
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
-    return [degradedData(parts, health, `${title} reports ${health}`)];
+    return [makeDegradedDamage(context, health, `${title} reports ${health}`)];
   return checks.map((check) => {
     const [extent, gravity] = [parseCheckExtent(check), getCheckSeverity(check, cluster)];
-    const isPressing = pressing.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
+    const isUrgent = urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
-      ...degradedData(parts, check.code, `${title} reports ${check.code}: ${check.message}`),
+      ...makeDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),
       gravity,
-      ...(gravity === 'notice' && !isPressing && { remedy: null }),
+      ...(gravity === 'notice' && !isUrgent && { remedy: null }),
       ...(extent > 0 && { extent }),
-      ...(isPressing && { isUrgent: isPressing }),
+      ...(isUrgent && { isUrgent }),
     };
   });
 }
 
 /** Rook may miss one status check, and needs this long to restart on another node. */
-const restartMs = 3 * 60_000;
+const operatorRestartMs = 3 * 60_000;
 
 /** Only the running operator writes the status, so it freezes while the operator is down. */
 function explainOutdatedStatus({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {
-  if (checkedAt === null || now - checkedAt <= 2 * intervalMs + restartMs) return null;
+  if (checkedAt === null || now - checkedAt <= 2 * intervalMs + operatorRestartMs) return null;
   // The message gives a time, not an age. An age would change with every read, which a wait would take for progress.
   const time = new Date(checkedAt).toISOString().slice(0, 16).replace('T', ' ');
   return `the status of ${id} is too old, from ${time} UTC`;
@@ -95,7 +98,7 @@ function explainUnknownState(cluster: CephCluster, now: number): string | null {
   );
 }
 
-function unknownState({ cluster, title, isOnlyCluster }: CephParts, problem: string): Damage {
+function makeUnknownStateDamage({ cluster, title, isOnlyCluster }: CephClusterContext, problem: string): DataDamage {
   return {
     key: isOnlyCluster ? 'ceph/unknown' : `ceph/unknown/${cluster.id}`,
     subject: title,
@@ -105,34 +108,35 @@ function unknownState({ cluster, title, isOnlyCluster }: CephParts, problem: str
   };
 }
 
-const defaultBudget = 'rook-ceph-osd';
+const defaultOsdBudgetName = 'rook-ceph-osd';
 
 /**
  * Until all placement groups are clean, Rook replaces its default budget with one for each other failure domain. It never deletes
  * the budget of a failure domain that has lost its OSDs (clusterdisruption/osd.go), so such a budget alone proves nothing.
  */
-function isRecovering({ cluster, budgets, osds }: CephParts): boolean {
-  const isReplaced = cluster.managesBudgets && !budgets.some(({ name }) => name === defaultBudget);
+function isRecovering({ cluster, budgets, osds }: CephClusterContext): boolean {
+  const isReplaced = cluster.managesBudgets && !budgets.some(({ name }) => name === defaultOsdBudgetName);
   return budgets.some(
     ({ name, selector }) =>
-      name.startsWith(`${defaultBudget}-`) && (isReplaced || osds.some(({ labels }) => selects(selector, labels))),
+      name.startsWith(`${defaultOsdBudgetName}-`) &&
+      (isReplaced || osds.some(({ labels }) => matchesLabelSelector(selector, labels))),
   );
 }
 
-export const osdId = ({ labels, name }: StoragePod): string => labels['ceph-osd-id'] ?? name;
+export const getOsdId = ({ labels, name }: StoragePod): string => labels['ceph-osd-id'] ?? name;
 
 /**
  * Kubernetes shows a stopped OSD before Ceph's status does, and says which one it is. Rook excludes an OSD from its default budget
  * once all placement groups are clean without it.
  */
-function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[] {
-  const { cluster, title, osds, budgets } = parts;
+function listStoppedOsdDamages(context: CephClusterContext, isStatusKnown: boolean): readonly DataDamage[] {
+  const { cluster, title, osds, budgets } = context;
   const excluded = budgets
-    .filter(({ name }) => name === defaultBudget && isStatusKnown)
+    .filter(({ name }) => name === defaultOsdBudgetName && isStatusKnown)
     .flatMap(({ selector }) => selector?.matchExpressions ?? [])
     .flatMap(({ operator, values }) => (operator === 'NotIn' ? values : []));
-  return [...Map.groupBy(osds, osdId)].flatMap(([id, pods]): Damage[] => {
-    if (pods.some(isServing)) return [];
+  return [...Map.groupBy(osds, getOsdId)].flatMap(([id, pods]): DataDamage[] => {
+    if (pods.some(isPodServing)) return [];
     const [node] = pods.flatMap((pod) => pod.node ?? []);
     return [
       {
@@ -148,13 +152,13 @@ function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[
 }
 
 /** `now` is in ms since the epoch, by the cluster's clock. */
-export function cephDamages(parts: CephParts, now: number): readonly Damage[] {
-  const { cluster, title } = parts;
+export function findCephDamages(context: CephClusterContext, now: number): readonly DataDamage[] {
+  const { cluster, title } = context;
   const problem = explainUnknownState(cluster, now);
-  if (problem !== null) return [unknownState(parts, problem), ...stoppedOsds(parts, false)];
-  const damages = [...reportedDamages(parts), ...stoppedOsds(parts, true)];
+  if (problem !== null) return [makeUnknownStateDamage(context, problem), ...listStoppedOsdDamages(context, false)];
+  const damages = [...listReportedDamages(context), ...listStoppedOsdDamages(context, true)];
   // Ceph stops reporting degraded data while it still moves data back.
-  if (cluster.checks.some(({ code }) => code === 'PG_DEGRADED') || !isRecovering(parts)) return damages;
+  if (cluster.checks.some(({ code }) => code === 'PG_DEGRADED') || !isRecovering(context)) return damages;
   const message = `${title} is still recovering: Rook lets no other OSD stop yet`;
-  return [...damages, { ...degradedData(parts, 'recovering', message), isRebuilding: true }];
+  return [...damages, { ...makeDegradedDamage(context, 'recovering', message), isRebuilding: true }];
 }

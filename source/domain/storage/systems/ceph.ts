@@ -1,20 +1,24 @@
-import { listed } from '../../words.ts';
-import type { DataCopy, Hazard, StorageState } from '../types.ts';
-import { cephDamages, osdId } from './ceph-damages.ts';
-import { type CephCluster, type CephPool, cephLists } from './ceph-objects.ts';
+import { formatNameList } from '../../words.ts';
+import type { DataCopy, NodeHazard, StorageState } from '../types.ts';
+import { findCephDamages, getOsdId } from './ceph-damages.ts';
+import { type CephCluster, type CephPool, cephResourceParsers } from './ceph-objects.ts';
 import {
-  type CoreObjects,
-  isServing,
+  type CoreKubernetesObjects,
+  groupPodsByNode,
+  isPodServing,
   type ParsedObjects,
-  podsByNode,
   type StoragePod,
   type StorageSystem,
 } from './system.ts';
 
-function monitorHazards(cluster: CephCluster, title: string, monitors: readonly StoragePod[]): readonly Hazard[] {
+function findMonitorHazards(
+  cluster: CephCluster,
+  title: string,
+  monitors: readonly StoragePod[],
+): readonly NodeHazard[] {
   const total = cluster.monitors || monitors.length;
-  const up = monitors.filter(isServing);
-  return podsByNode(up).flatMap(([node, own]): Hazard[] => {
+  const up = monitors.filter(isPodServing);
+  return groupPodsByNode(up).flatMap(([node, own]): NodeHazard[] => {
     if (up.length - own.length > total / 2) return [];
     const about = { subject: title, node, when: 'down', budget: null } as const;
     const message = `${title} loses its monitor quorum while ${node} is down, and all its volumes stall`;
@@ -28,11 +32,15 @@ function monitorHazards(cluster: CephCluster, title: string, monitors: readonly 
   });
 }
 
-function poolHazards({ id }: CephCluster, pools: readonly CephPool[], osds: readonly StoragePod[]): readonly Hazard[] {
-  return podsByNode(osds).flatMap(([node, own]): Hazard[] => {
+function findPoolHazards(
+  { id }: CephCluster,
+  pools: readonly CephPool[],
+  osds: readonly StoragePod[],
+): readonly NodeHazard[] {
+  return groupPodsByNode(osds).flatMap(([node, own]): NodeHazard[] => {
     const exposed = pools.filter(({ size, spansHosts }) => size === 1 || (!spansHosts && own.length > 1));
     if (exposed.length === 0) return [];
-    const subject = listed([...new Set(exposed.map((pool) => pool.id))]);
+    const subject = formatNameList([...new Set(exposed.map((pool) => pool.id))]);
     const message = `Ceph data in ${subject} may be unavailable while ${node} is down: its copies need not be on other nodes`;
     const remedy = 'give each pool at least two replicas and the failure domain host';
     const key = `ceph/pools/${id}/${node}`;
@@ -43,21 +51,24 @@ function poolHazards({ id }: CephCluster, pools: readonly CephPool[], osds: read
 function listDataCopies(
   pools: readonly CephPool[],
   osds: readonly StoragePod[],
-  isWhole: boolean,
+  isHealthy: boolean,
 ): readonly DataCopy[] {
-  const isKnown = isWhole && pools.length > 0 && pools.every(({ size, spansHosts }) => size > 0 && spansHosts);
+  const isKnown = isHealthy && pools.length > 0 && pools.every(({ size, spansHosts }) => size > 0 && spansHosts);
   const counted = isKnown ? Math.min(...pools.map(({ size }) => size)) - 1 : null;
   const elsewhere = pools.some(({ size }) => size === 1) ? 0 : counted;
-  return podsByNode(osds).flatMap(([node, own]) =>
+  return groupPodsByNode(osds).flatMap(([node, own]) =>
     own.map((pod) => ({
       node,
-      subject: `Ceph OSD ${osdId(pod)}`,
+      subject: `Ceph OSD ${getOsdId(pod)}`,
       elsewhere,
     })),
   );
 }
 
-function judge(objects: ParsedObjects<typeof cephLists>, core: CoreObjects): Partial<StorageState> {
+function assessCeph(
+  objects: ParsedObjects<typeof cephResourceParsers>,
+  core: CoreKubernetesObjects,
+): Partial<StorageState> {
   const clusters = objects.cephclusters;
   const isOnlyCluster = clusters.length === 1;
   const allPools = [...objects.cephblockpools, ...objects.cephfilesystems, ...objects.cephobjectstores].flat();
@@ -69,10 +80,13 @@ function judge(objects: ParsedObjects<typeof cephLists>, core: CoreObjects): Par
     const budgets = core.budgets.filter((one) => isOwn(one) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(one.name));
     const pools = allPools.filter(isOwn);
     const osds = daemons('rook-ceph-osd');
-    const damages = cephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);
+    const damages = findCephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);
     return {
       damages,
-      hazards: [...monitorHazards(cluster, title, daemons('rook-ceph-mon')), ...poolHazards(cluster, pools, osds)],
+      hazards: [
+        ...findMonitorHazards(cluster, title, daemons('rook-ceph-mon')),
+        ...findPoolHazards(cluster, pools, osds),
+      ],
       copies: listDataCopies(
         pools,
         osds,
@@ -94,13 +108,13 @@ function judge(objects: ParsedObjects<typeof cephLists>, core: CoreObjects): Par
   };
 }
 
-export const ceph: StorageSystem<typeof cephLists> = {
+export const cephSystem: StorageSystem<typeof cephResourceParsers> = {
   id: 'ceph',
   title: 'Ceph',
   group: 'ceph.rook.io',
   version: 'v1',
-  lists: cephLists,
+  lists: cephResourceParsers,
   detectedBy: ['cephclusters'],
   pods: 'app in (rook-ceph-osd,rook-ceph-mon)',
-  judge,
+  judge: assessCeph,
 };

@@ -1,7 +1,7 @@
-import { isFields } from '../../fields.ts';
+import { isPlainObject } from '../../fields.ts';
 
 /** This is thrown if a Kubernetes object does not have the shape that its operator documents. */
-export class ShapeError extends Error {}
+export class ObjectShapeError extends Error {}
 
 /**
  * Reads a field of a Kubernetes object. Go omits empty values, so a missing field reads as empty. Every method throws
@@ -28,7 +28,7 @@ export class ObjectField {
 
   /** @throws ShapeError if the value is missing or empty */
   required(): ObjectField {
-    if (this.#value === null || this.#value === '') throw new ShapeError(`${this.#path} is missing`);
+    if (this.#value === null || this.#value === '') throw new ObjectShapeError(`${this.#path} is missing`);
     return this;
   }
 
@@ -46,16 +46,16 @@ export class ObjectField {
     return typeof value === 'number' ? value : this.#expected('a number');
   }
 
-  flag(byDefault = false): boolean {
-    const value = this.#value ?? byDefault;
+  flag(fallback = false): boolean {
+    const value = this.#value ?? fallback;
     return typeof value === 'boolean' ? value : this.#expected('a boolean');
   }
 
   /** Returns `fallback` if the value is missing or empty. */
-  oneOf<const T extends string>(known: readonly T[], byDefault: T): T {
-    const value = this.text() || byDefault;
+  oneOf<const T extends string>(known: readonly T[], fallback: T): T {
+    const value = this.text() || fallback;
     const match = known.find((one) => one === value);
-    if (match === undefined) throw new ShapeError(`${this.#path} has the unknown value "${value}"`);
+    if (match === undefined) throw new ObjectShapeError(`${this.#path} has the unknown value "${value}"`);
     return match;
   }
 
@@ -71,22 +71,22 @@ export class ObjectField {
 
   #fields() {
     const value = this.#value ?? {};
-    return isFields(value) ? value : this.#expected('an object');
+    return isPlainObject(value) ? value : this.#expected('an object');
   }
 
   #expected(type: string): never {
-    throw new ShapeError(`${this.#path || 'an item'} is not ${type}`);
+    throw new ObjectShapeError(`${this.#path || 'an item'} is not ${type}`);
   }
 }
 
-export function objectNames(object: ObjectField) {
+export function getObjectNames(object: ObjectField) {
   const namespace = object.at('metadata.namespace').text();
   const name = object.at('metadata.name').required().text();
   return { namespace, name, id: `${namespace}/${name}` };
 }
 
 /** Returns "True", "False" or "Unknown", or an empty string if the object has no such condition. */
-export function conditionStatus(object: ObjectField, type: string, path = 'status.conditions'): string {
+export function getConditionStatus(object: ObjectField, type: string, path = 'status.conditions'): string {
   const all = object.at(path).items();
   const match = all.find((condition) => condition.at('type').text() === type);
   return match?.at('status').text() ?? '';

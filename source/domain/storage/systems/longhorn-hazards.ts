@@ -1,6 +1,6 @@
 import { kubectlLine } from '../../command-line.ts';
-import { counted, listed } from '../../words.ts';
-import type { Hazard } from '../types.ts';
+import { formatNameList, pluralize } from '../../words.ts';
+import type { NodeHazard } from '../types.ts';
 import type { DrainPolicy, LonghornVolume } from './longhorn-objects.ts';
 
 /** These settings and facts decide whether Longhorn allows a node to be drained. */
@@ -15,9 +15,9 @@ export interface DrainRules {
   readonly budgets: ReadonlyMap<string, string>;
 }
 
-type Finding = Pick<Hazard, 'status' | 'when' | 'message' | 'remedy'> & { readonly kind: string };
+type HazardDetails = Pick<NodeHazard, 'status' | 'when' | 'message' | 'remedy'> & { readonly kind: string };
 
-const holds = (kind: string, message: string, remedy: string): Finding => ({
+const createDrainBlocker = (kind: string, message: string, remedy: string): HazardDetails => ({
   kind,
   status: 'blocked',
   when: 'drain',
@@ -25,10 +25,10 @@ const holds = (kind: string, message: string, remedy: string): Finding => ({
   remedy,
 });
 
-const setPolicy = (policy: DrainPolicy): string => `set Longhorn's node-drain-policy to ${policy}`;
+const formatPolicyRemedy = (policy: DrainPolicy): string => `set Longhorn's node-drain-policy to ${policy}`;
 
 /** Free space, zones and tags are not checked, so Longhorn may still find no node for the replica. */
-function canMove(volume: LonghornVolume, node: string, { targets, sharesNodes }: DrainRules): boolean {
+function canMoveReplica(volume: LonghornVolume, node: string, { targets, sharesNodes }: DrainRules): boolean {
   const { isStrictLocal, softAntiAffinity, replicas } = volume;
   const mayShare = softAntiAffinity === 'enabled' || (softAntiAffinity !== 'disabled' && sharesNodes);
   const isFree = (target: string) => mayShare || !replicas.some((one) => one.node === target && one.isIntact);
@@ -36,8 +36,8 @@ function canMove(volume: LonghornVolume, node: string, { targets, sharesNodes }:
 }
 
 /** Assesses a node that holds all the good replicas of the volume. */
-function lastCopy({ subject, wanted, state, goodReplicaNodes: goodOn }: LonghornVolume, node: string): Finding {
-  if (goodOn.length >= wanted) {
+function assessLastReplica({ subject, wanted, state, goodReplicaNodes }: LonghornVolume, node: string): HazardDetails {
+  if (goodReplicaNodes.length >= wanted) {
     const message = `${subject} is unavailable while ${node} is down: it has no replica on another node`;
     return { kind: 'single', status: 'warning', when: 'down', message, remedy: null };
   }
@@ -57,82 +57,88 @@ function lastCopy({ subject, wanted, state, goodReplicaNodes: goodOn }: Longhorn
  * Explains why Longhorn keeps its disruption budget if a volume has no good replica on a schedulable node. This follows
  * `canDeleteInstanceManagerPDB` in longhorn-manager, and applies to both data engines.
  */
-function unprotected(volume: LonghornVolume, node: string, rules: DrainRules): Finding | null {
-  const { subject, goodReplicaNodes: goodOn, attachedTo, isStrictLocal } = volume;
+function findReplicaBlocker(volume: LonghornVolume, node: string, rules: DrainRules): HazardDetails | null {
+  const { subject, goodReplicaNodes, attachedTo, isStrictLocal } = volume;
   const { policy } = rules;
   // The drain detaches the volume, which stops its replicas, unless it is used on another node.
   const stops = attachedTo === '' || attachedTo === node;
   if (policy === 'always-allow' || (policy === 'allow-if-replica-is-stopped' && stops)) return null;
   const refusal = `Longhorn will block the drain of ${node}`;
-  if (goodOn.length === 0) {
+  if (goodReplicaNodes.length === 0) {
     const remedy = 'salvage the volume in Longhorn, or restore it from a backup and delete it';
-    return holds('no-replica', `${refusal}: ${subject} has no good replica`, remedy);
+    return createDrainBlocker('no-replica', `${refusal}: ${subject} has no good replica`, remedy);
   }
-  const other = goodOn.find((one) => one !== node);
+  const other = goodReplicaNodes.find((one) => one !== node);
   if (other !== undefined) {
     const message = `${refusal}: the other good replicas of ${subject} are on cordoned nodes`;
-    return holds('cordoned', message, `run: ${kubectlLine('uncordon', other)}`);
+    return createDrainBlocker('cordoned', message, `run: ${kubectlLine('uncordon', other)}`);
   }
-  const allow = setPolicy(stops ? 'allow-if-replica-is-stopped' : 'always-allow');
-  return holds(
+  const allow = formatPolicyRemedy(stops ? 'allow-if-replica-is-stopped' : 'always-allow');
+  return createDrainBlocker(
     'only-replica',
     `${refusal}: ${subject} has no replica on another node`,
-    isStrictLocal || !canMove(volume, node, rules) ? allow : `add a replica to the volume in Longhorn, or ${allow}`,
+    isStrictLocal || !canMoveReplica(volume, node, rules)
+      ? allow
+      : `add a replica to the volume in Longhorn, or ${allow}`,
   );
 }
 
 /** Longhorn keeps the budget while any volume is attached to the node, whatever the policy. */
-function staysAttached(volume: LonghornVolume): Finding | null {
+function findAttachmentBlocker(volume: LonghornVolume): HazardDetails | null {
   const { subject, attachedTo, isAttachedManually, isHeldByDaemonSet, isStandby } = volume;
   const refusal = `Longhorn will block the drain of ${attachedTo}: ${subject}`;
   if (isAttachedManually) {
-    return holds('attached', `${refusal} was attached manually`, 'detach the volume in the Longhorn UI');
+    return createDrainBlocker('attached', `${refusal} was attached manually`, 'detach the volume in the Longhorn UI');
   }
   // The restore controller keeps a standby volume attached to its owner node, even after a cordon.
   if (isStandby) {
     const remedy = 'activate or delete the standby volume, or take the node down without a drain';
-    return holds('attached', `${refusal} is a standby volume, which stays attached`, remedy);
+    return createDrainBlocker('attached', `${refusal} is a standby volume, which stays attached`, remedy);
   }
   if (!isHeldByDaemonSet) return null;
-  return holds('attached', `${refusal} is used by a DaemonSet`, 'stop the pod of the DaemonSet on this node first');
+  return createDrainBlocker(
+    'attached',
+    `${refusal} is used by a DaemonSet`,
+    'stop the pod of the DaemonSet on this node first',
+  );
 }
 
 /** In the result, `moves` is true if the policy makes Longhorn copy the replica to another node first. */
-function judgeReplica(volume: LonghornVolume, node: string, rules: DrainRules) {
-  const { goodReplicaNodes: goodOn, replicas } = volume;
-  const isLast = goodOn.length > 0 && goodOn.every((one) => one === node);
-  const last = isLast ? lastCopy(volume, node) : null;
+function assessReplica(volume: LonghornVolume, node: string, rules: DrainRules) {
+  const { goodReplicaNodes, replicas } = volume;
+  const isLast = goodReplicaNodes.length > 0 && goodReplicaNodes.every((one) => one === node);
+  const last = isLast ? assessLastReplica(volume, node) : null;
   if (last?.status === 'blocked') return { findings: [last], moves: false };
   const isExposed =
     replicas.some((one) => one.node === node && one.isUsed) &&
-    !goodOn.some((one) => one !== node && !rules.cordoned.has(one));
+    !goodReplicaNodes.some((one) => one !== node && !rules.cordoned.has(one));
   const moves =
-    goodOn.length > 0 &&
+    goodReplicaNodes.length > 0 &&
     (rules.policy === 'block-for-eviction' ||
       (rules.policy === 'block-for-eviction-if-contains-last-replica' && isExposed));
-  const isStuck = isExposed && !(moves && canMove(volume, node, rules));
-  const held = isStuck ? unprotected(volume, node, rules) : null;
-  return { findings: [held, last].filter((one) => one !== null), moves: moves && held === null };
+  const isStuck = isExposed && !(moves && canMoveReplica(volume, node, rules));
+  const blocker = isStuck ? findReplicaBlocker(volume, node, rules) : null;
+  return { findings: [blocker, last].filter((one) => one !== null), moves: moves && blocker === null };
 }
 
-function eviction(volumes: readonly LonghornVolume[], node: string, rules: DrainRules): Finding {
-  const stuck = volumes.filter((volume) => !canMove(volume, node, rules)).map(({ subject }) => subject);
+function assessEviction(volumes: readonly LonghornVolume[], node: string, rules: DrainRules): HazardDetails {
+  const stuck = volumes.filter((volume) => !canMoveReplica(volume, node, rules)).map(({ subject }) => subject);
   if (stuck.length > 0) {
-    const message = `Longhorn will block the drain of ${node}: it must move every replica first, and no node can take ${listed(stuck)}`;
-    return holds('no-target', message, setPolicy('block-if-contains-last-replica'));
+    const message = `Longhorn will block the drain of ${node}: it must move every replica first, and no node can take ${formatNameList(stuck)}`;
+    return createDrainBlocker('no-target', message, formatPolicyRemedy('block-if-contains-last-replica'));
   }
   return {
     kind: 'eviction',
     status: 'warning',
     when: 'drain',
-    message: `Longhorn first copies ${counted(volumes.length, 'replica')} from ${node} to other nodes, which can take longer than the drain waits`,
+    message: `Longhorn first copies ${pluralize(volumes.length, 'replica')} from ${node} to other nodes, which can take longer than the drain waits`,
     remedy: 'cordon the node now, and start when Longhorn has moved them',
   };
 }
 
-export function longhornHazards(volumes: readonly LonghornVolume[], rules: DrainRules): readonly Hazard[] {
-  const hazards: Hazard[] = [];
-  const add = ({ kind, ...finding }: Finding, node: string, volume?: LonghornVolume) =>
+export function findLonghornHazards(volumes: readonly LonghornVolume[], rules: DrainRules): readonly NodeHazard[] {
+  const hazards: NodeHazard[] = [];
+  const add = ({ kind, ...finding }: HazardDetails, node: string, volume?: LonghornVolume) =>
     hazards.push({
       ...finding,
       key: ['longhorn', kind, ...(volume ? [volume.name] : []), node].join('/'),
@@ -142,17 +148,17 @@ export function longhornHazards(volumes: readonly LonghornVolume[], rules: Drain
     });
   const moving: { readonly node: string; readonly volume: LonghornVolume }[] = [];
   for (const volume of volumes) {
-    const attached = volume.attachedTo === '' ? null : staysAttached(volume);
+    const attached = volume.attachedTo === '' ? null : findAttachmentBlocker(volume);
     if (attached) add(attached, volume.attachedTo, volume);
     for (const node of new Set(volume.replicas.map((replica) => replica.node))) {
-      const { findings, moves } = judgeReplica(volume, node, rules);
+      const { findings, moves } = assessReplica(volume, node, rules);
       for (const finding of findings) add(finding, node, volume);
       if (moves) moving.push({ node, volume });
     }
   }
   for (const [node, own] of Map.groupBy(moving, (one) => one.node)) {
     add(
-      eviction(
+      assessEviction(
         own.map(({ volume }) => volume),
         node,
         rules,

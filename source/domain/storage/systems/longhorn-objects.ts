@@ -1,8 +1,8 @@
-import { conditionStatus, type ObjectField, objectNames } from './field.ts';
-import type { CoreObjects, ParsedObjects } from './system.ts';
+import { getConditionStatus, getObjectNames, type ObjectField } from './field.ts';
+import type { CoreKubernetesObjects, ParsedObjects } from './system.ts';
 
 function parseVolume(object: ObjectField) {
-  const { name } = objectNames(object);
+  const { name } = getObjectNames(object);
   const claim = object.at('status.kubernetesStatus');
   const pvc = claim.at('pvcName').text();
   const workloads = claim.at('workloadsStatus').items();
@@ -17,7 +17,7 @@ function parseVolume(object: ObjectField) {
     state: object.at('status.state').text(),
     robustness: object.at('status.robustness').oneOf(['healthy', 'degraded', 'faulted', 'unknown'], 'unknown'),
     attachedTo: object.at('status.currentNodeID').text(),
-    isUnschedulable: conditionStatus(object, 'Scheduled') === 'False',
+    isUnschedulable: getConditionStatus(object, 'Scheduled') === 'False',
     isStandby: object.at('status.isStandby').flag(),
     // A standby volume is always restoring, so it is excluded.
     isRestoring: object.at('status.restoreRequired').flag() && !object.at('status.isStandby').flag(),
@@ -56,21 +56,21 @@ const drainPolicies = [
 export type DrainPolicy = (typeof drainPolicies)[number];
 
 function parseSetting(object: ObjectField): { policy?: DrainPolicy; sharesNodes?: boolean } {
-  const { name } = objectNames(object);
+  const { name } = getObjectNames(object);
   const value = object.at('value');
   if (name === 'node-drain-policy') return { policy: value.oneOf(drainPolicies, drainPolicies[0]) };
   return name === 'replica-soft-anti-affinity' ? { sharesNodes: value.text() === 'true' } : {};
 }
 
 /** The fields come from k8s/pkg/apis/longhorn/v1beta2 in longhorn-manager. */
-export const longhornLists = {
+export const longhornObjectLists = {
   volumes: { parse: parseVolume },
   replicas: { parse: parseReplica },
   settings: { parse: parseSetting },
   nodes: {
     parse: (object: ObjectField) => ({
-      name: objectNames(object).name,
-      isReady: conditionStatus(object, 'Ready') === 'True',
+      name: getObjectNames(object).name,
+      isReady: getConditionStatus(object, 'Ready') === 'True',
       takesReplicas: object.at('spec.allowScheduling').flag(),
       reportsDisks: object.at('status.diskStatus').exists(),
       disks: object
@@ -78,7 +78,7 @@ export const longhornLists = {
         .entries()
         .map(([, disk]) => ({
           id: disk.at('diskUUID').text(),
-          isReady: conditionStatus(disk, 'Ready', 'conditions') === 'True',
+          isReady: getConditionStatus(disk, 'Ready', 'conditions') === 'True',
         })),
     }),
   },
@@ -104,7 +104,7 @@ export const longhornLists = {
   backups: {
     isOptional: true,
     parse: (object: ObjectField) => ({
-      name: objectNames(object).name,
+      name: getObjectNames(object).name,
       volume: object.at('status.volumeName').text() || object.at('metadata.labels.backup-volume').text(),
       isRunning: ['Pending', 'InProgress'].includes(object.at('status.state').text()),
       progress: object.at('status.progress').number(),
@@ -112,7 +112,7 @@ export const longhornLists = {
   },
 };
 
-export type LonghornObjects = ParsedObjects<typeof longhornLists>;
+export type LonghornObjects = ParsedObjects<typeof longhornObjectLists>;
 
 type Replica = LonghornObjects['replicas'][number];
 
@@ -120,7 +120,7 @@ type Replica = LonghornObjects['replicas'][number];
  * Longhorn marks a replica as failed only while its volume is attached. The replica of a detached volume therefore
  * still looks healthy on a wiped or missing disk, so its node and disk must be checked too.
  */
-function missingPart(
+function findMissingNodeOrDisk(
   { node, disk }: Replica,
   readyInKubernetes: ReadonlySet<string>,
   longhornNodes: ReadonlyMap<string, LonghornObjects['nodes'][number]>,
@@ -133,7 +133,7 @@ function missingPart(
   return own.disks.some(({ id, isReady }) => isReady && (disk === '' || id === disk)) ? null : 'disk';
 }
 
-export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
+export function buildLonghornVolumes(objects: LonghornObjects, { nodes }: CoreKubernetesObjects) {
   const replicasByVolume = Map.groupBy(objects.replicas, ({ volume }) => volume);
   const enginesByVolume = Map.groupBy(objects.engines, ({ volume }) => volume);
   const manual = new Set(objects.volumeattachments.filter((one) => one.isManual).map((one) => one.volume));
@@ -144,7 +144,7 @@ export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
     .map((volume) => {
       const replicas = (replicasByVolume.get(volume.name) ?? [])
         .filter(({ node }) => node !== '')
-        .map((replica) => ({ ...replica, missing: missingPart(replica, ready, longhornNodes) }));
+        .map((replica) => ({ ...replica, missing: findMissingNodeOrDisk(replica, ready, longhornNodes) }));
       // The replicas of a detached volume are stopped. Longhorn takes a while to notice that a node is gone.
       const good = replicas.filter(
         ({ isIntact, isRunning, missing }) =>
@@ -161,4 +161,4 @@ export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
     });
 }
 
-export type LonghornVolume = ReturnType<typeof joinVolumes>[number];
+export type LonghornVolume = ReturnType<typeof buildLonghornVolumes>[number];

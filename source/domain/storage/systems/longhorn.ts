@@ -1,10 +1,15 @@
-import type { Damage, DataCopy, StorageState } from '../types.ts';
-import { type DrainRules, longhornHazards } from './longhorn-hazards.ts';
-import { joinVolumes, type LonghornObjects, type LonghornVolume, longhornLists } from './longhorn-objects.ts';
-import type { CoreObjects, StorageSystem } from './system.ts';
+import type { DataCopy, DataDamage, StorageState } from '../types.ts';
+import { type DrainRules, findLonghornHazards } from './longhorn-hazards.ts';
+import {
+  buildLonghornVolumes,
+  type LonghornObjects,
+  type LonghornVolume,
+  longhornObjectLists,
+} from './longhorn-objects.ts';
+import type { CoreKubernetesObjects, StorageSystem } from './system.ts';
 
-function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | 'isRebuilding'> {
-  const { subject, rebuilds, goodReplicaNodes: goodOn, wanted, isSharded, isUnschedulable } = volume;
+function describeDegradedVolume(volume: LonghornVolume): Pick<DataDamage, 'message' | 'remedy' | 'isRebuilding'> {
+  const { subject, rebuilds, goodReplicaNodes, wanted, isSharded, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
       message: `Longhorn is rebuilding ${subject}, ${Math.min(...rebuilds)}%`,
@@ -12,7 +17,8 @@ function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | '
       isRebuilding: true,
     };
   }
-  const count = isSharded || goodOn.length >= wanted ? '' : `: ${goodOn.length} of ${wanted} replicas are good`;
+  const count =
+    isSharded || goodReplicaNodes.length >= wanted ? '' : `: ${goodReplicaNodes.length} of ${wanted} replicas are good`;
   return {
     message: `the Longhorn volume ${subject} is degraded${count}`,
     remedy: isUnschedulable
@@ -21,7 +27,7 @@ function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | '
   };
 }
 
-function detachedDamage({ name, subject, wanted, goodReplicaNodes: goodOn, replicas }: LonghornVolume): Damage {
+function assessDetachedVolume({ name, subject, wanted, goodReplicaNodes, replicas }: LonghornVolume): DataDamage {
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   const intact = replicas.filter(({ isIntact }) => isIntact);
   if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
@@ -30,7 +36,7 @@ function detachedDamage({ name, subject, wanted, goodReplicaNodes: goodOn, repli
     return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
   }
   // Longhorn rebuilds only attached volumes, so waiting for a detached one would never end.
-  const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
+  const message = `the detached Longhorn volume ${subject} has ${goodReplicaNodes.length} of ${wanted} good replicas`;
   if (intact.some((replica) => replica.missing === 'disk')) {
     const remedy = 'check the disks of its replicas in Longhorn, then attach the volume to rebuild them';
     return { ...about('detached'), gravity: 'notice', isUrgent: true, message, remedy };
@@ -39,13 +45,13 @@ function detachedDamage({ name, subject, wanted, goodReplicaNodes: goodOn, repli
   return { ...about('detached'), gravity: 'notice', message, remedy };
 }
 
-function lostCopies({ replicas }: LonghornVolume): Pick<Damage, 'lostCopyNodes'> {
+function findLostReplicas({ replicas }: LonghornVolume): Pick<DataDamage, 'lostCopyNodes'> {
   const lost = replicas.filter(({ isUsed, isIntact, missing }) => isUsed && (!isIntact || missing !== null));
   return lost.length === 0 ? {} : { lostCopyNodes: lost.map(({ node }) => node) };
 }
 
-function findVolumeDamage(volume: LonghornVolume): Damage | null {
-  const { name, subject, state, robustness, wanted, goodReplicaNodes: goodOn, replicas, isSharded } = volume;
+function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
+  const { name, subject, state, robustness, wanted, goodReplicaNodes, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   if (robustness === 'faulted') {
     const message = `the Longhorn volume ${subject} is faulted`;
@@ -53,11 +59,17 @@ function findVolumeDamage(volume: LonghornVolume): Damage | null {
     return { ...about('faulted'), gravity: 'unavailable', message, remedy };
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);
-  const missing = isSharded || isNew ? 0 : wanted - goodOn.length;
-  if (state === 'detached') return missing > 0 ? detachedDamage(volume) : null;
+  const missing = isSharded || isNew ? 0 : wanted - goodReplicaNodes.length;
+  if (state === 'detached') return missing > 0 ? assessDetachedVolume(volume) : null;
   if (robustness === 'degraded' || missing > 0) {
     const extent = Math.max(missing, 1);
-    return { ...about('degraded'), gravity: 'degraded', extent, ...lostCopies(volume), ...degraded(volume) };
+    return {
+      ...about('degraded'),
+      gravity: 'degraded',
+      extent,
+      ...findLostReplicas(volume),
+      ...describeDegradedVolume(volume),
+    };
   }
   if (state !== 'attached' || robustness === 'healthy') return null;
   const message = `Longhorn does not know the state of ${subject}`;
@@ -65,22 +77,22 @@ function findVolumeDamage(volume: LonghornVolume): Damage | null {
 }
 
 /** Replicas on a node that is down are included, because that is the node that users replace. */
-function listDataCopies({ subject, replicas, goodReplicaNodes: goodOn }: LonghornVolume): readonly DataCopy[] {
+function listDataCopies({ subject, replicas, goodReplicaNodes }: LonghornVolume): readonly DataCopy[] {
   const nodes = new Set(replicas.filter(({ isUsed }) => isUsed).map(({ node }) => node));
   return [...nodes].map((node) => ({
     node,
     subject,
-    elsewhere: new Set(goodOn.filter((one) => one !== node)).size,
+    elsewhere: new Set(goodReplicaNodes.filter((one) => one !== node)).size,
   }));
 }
 
 /** Each of these jobs involves the nodes of several replicas, so none names a node. */
-function busyWith(volumes: readonly LonghornVolume[], { backups }: LonghornObjects): StorageState['busy'] {
+function listRunningJobs(volumes: readonly LonghornVolume[], { backups }: LonghornObjects): StorageState['busy'] {
   const subjects = new Map(volumes.map(({ name, subject }) => [name, subject]));
-  const job = (key: string, subject: string, doing: string) => ({
+  const job = (key: string, subject: string, activity: string) => ({
     key: `longhorn/${key}`,
     subject,
-    message: `Longhorn is ${doing}`,
+    message: `Longhorn is ${activity}`,
     remedy: null,
     node: null,
   });
@@ -99,49 +111,49 @@ function busyWith(volumes: readonly LonghornVolume[], { backups }: LonghornObjec
   ];
 }
 
-const nodeLabel = 'longhorn.io/node';
+const nodeLabelKey = 'longhorn.io/node';
 
 /** Longhorn lifts the disruption budgets of these sidecars once no volume is attached anywhere. */
-const csiSidecars = ['csi-attacher', 'csi-provisioner'];
+const csiSidecarNames = ['csi-attacher', 'csi-provisioner'];
 
-function judge(objects: LonghornObjects, core: CoreObjects): Partial<StorageState> {
-  const volumes = joinVolumes(objects, core);
-  const getBudgetId = ({ namespace, name }: CoreObjects['budgets'][number]) => `${namespace}/${name}`;
+function assessLonghorn(objects: LonghornObjects, core: CoreKubernetesObjects): Partial<StorageState> {
+  const volumes = buildLonghornVolumes(objects, core);
+  const getBudgetId = ({ namespace, name }: CoreKubernetesObjects['budgets'][number]) => `${namespace}/${name}`;
   const managers = core.budgets.filter(
     ({ selector }) => selector?.matchLabels['longhorn.io/component'] === 'instance-manager',
   );
   // A drain detaches every volume only in a single-node cluster.
   const sidecars = core.budgets.filter(
     ({ namespace, name }) =>
-      core.nodes.length === 1 && csiSidecars.includes(name) && namespace === managers[0]?.namespace,
+      core.nodes.length === 1 && csiSidecarNames.includes(name) && namespace === managers[0]?.namespace,
   );
-  const open = core.nodes.filter(({ ready, cordoned }) => ready && !cordoned).map(({ name }) => name);
+  const schedulable = core.nodes.filter(({ ready, cordoned }) => ready && !cordoned).map(({ name }) => name);
   const storing = new Set(objects.nodes.filter((node) => node.takesReplicas).map(({ name }) => name));
   const rules: DrainRules = {
     policy: objects.settings.find(({ policy }) => policy)?.policy ?? 'block-if-contains-last-replica',
     sharesNodes: objects.settings.some(({ sharesNodes }) => sharesNodes),
     cordoned: new Set(core.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name)),
-    targets: open.filter((name) => objects.nodes.length === 0 || storing.has(name)),
-    budgets: new Map(managers.map((budget) => [budget.selector?.matchLabels[nodeLabel] ?? '', getBudgetId(budget)])),
+    targets: schedulable.filter((name) => objects.nodes.length === 0 || storing.has(name)),
+    budgets: new Map(managers.map((budget) => [budget.selector?.matchLabels[nodeLabelKey] ?? '', getBudgetId(budget)])),
   };
   return {
     damages: volumes.flatMap((volume) => findVolumeDamage(volume) ?? []),
-    hazards: longhornHazards(volumes, rules),
+    hazards: findLonghornHazards(volumes, rules),
     copies: volumes.flatMap(listDataCopies),
     liftedBudgets: [...managers, ...sidecars].map(getBudgetId),
-    busy: busyWith(volumes, objects),
+    busy: listRunningJobs(volumes, objects),
     absentNodes: objects.nodes.filter(({ isReady }) => !isReady).map(({ name }) => name),
   };
 }
 
-export const longhorn: StorageSystem<typeof longhornLists> = {
+export const longhornSystem: StorageSystem<typeof longhornObjectLists> = {
   id: 'longhorn',
   title: 'Longhorn',
   group: 'longhorn.io',
   version: 'v1beta2',
-  lists: longhornLists,
+  lists: longhornObjectLists,
   // Settings count too, because the instance managers have budgets before the first volume exists.
   detectedBy: ['volumes', 'settings'],
   pods: null,
-  judge,
+  judge: assessLonghorn,
 };

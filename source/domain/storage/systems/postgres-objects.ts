@@ -1,5 +1,5 @@
-import { type ObjectField, objectNames } from './field.ts';
-import { type CoreObjects, isServing, type ParsedObjects } from './system.ts';
+import { getObjectNames, type ObjectField } from './field.ts';
+import { type CoreKubernetesObjects, isPodServing, type ParsedObjects } from './system.ts';
 
 function parseCluster(object: ObjectField) {
   const annotation = (name: string) => object.at('metadata.annotations').key(`cnpg.io/${name}`).text();
@@ -10,7 +10,7 @@ function parseCluster(object: ObjectField) {
   const hasBudgets = object.at('spec.enablePDB').flag(true);
   const waitsForNode = inMaintenance && reusesVolumes;
   return {
-    ...objectNames(object),
+    ...getObjectNames(object),
     wanted,
     // These conditions follow the operator's `reconcilePodDisruptionBudget`.
     guardsPrimary: hasBudgets && !(waitsForNode && wanted === 1),
@@ -36,13 +36,13 @@ function parseCluster(object: ObjectField) {
  * Each provisioner of local volumes uses its own label, e.g. kubernetes.io/hostname, openebs.io/nodename or
  * topology.topolvm.io/node.
  */
-const nodeKey = /[/.](hostname|node|nodename|nodeid|name)$/;
+const nodeLabelPattern = /[/.](hostname|node|nodename|nodeid|name)$/;
 
 function parseVolume(object: ObjectField) {
   const terms = object.at('spec.nodeAffinity.required.nodeSelectorTerms').items();
   const nodes = terms
     .flatMap((term) => [...term.at('matchExpressions').items(), ...term.at('matchFields').items()])
-    .filter((rule) => nodeKey.test(rule.at('key').text()) && rule.at('operator').text() === 'In')
+    .filter((rule) => nodeLabelPattern.test(rule.at('key').text()) && rule.at('operator').text() === 'In')
     .flatMap((rule) => rule.at('values').items());
   const claim = object.at('spec.claimRef');
   return {
@@ -54,13 +54,13 @@ function parseVolume(object: ObjectField) {
 }
 
 /** The fields come from api/v1 in CloudNativePG. */
-export const postgresLists = {
+export const postgresObjectLists = {
   clusters: { parse: parseCluster },
   persistentvolumes: { api: '/api/v1', isOptional: true, parse: parseVolume },
   backups: {
     isOptional: true,
     parse: (object: ObjectField) => ({
-      ...objectNames(object),
+      ...getObjectNames(object),
       cluster: object.at('spec.cluster.name').text(),
       pod: object.at('status.instanceID.podName').text(),
       isRunning: ['started', 'running', 'finalizing'].includes(object.at('status.phase').text()),
@@ -68,9 +68,12 @@ export const postgresLists = {
   },
 };
 
-export type PostgresObjects = ParsedObjects<typeof postgresLists>;
+export type PostgresObjects = ParsedObjects<typeof postgresObjectLists>;
 
-export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, { pods }: CoreObjects) {
+export function buildPostgresDatabases(
+  { clusters, persistentvolumes }: PostgresObjects,
+  { pods }: CoreKubernetesObjects,
+) {
   // Poolers and jobs carry the cluster's label, too.
   const podsByCluster = Map.groupBy(
     pods.filter(({ labels }) => labels['cnpg.io/podRole'] === 'instance' || 'cnpg.io/instanceRole' in labels),
@@ -87,7 +90,7 @@ export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, 
       return {
         name,
         node,
-        isReady: pod !== undefined && isServing(pod),
+        isReady: pod !== undefined && isPodServing(pod),
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
         /** This is null for network storage. An unknown volume counts as local. */
         dataNode: volume?.node === null ? null : (node ?? volume?.node ?? null),
@@ -99,4 +102,4 @@ export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, 
   });
 }
 
-export type Database = ReturnType<typeof joinDatabases>[number];
+export type PostgresDatabase = ReturnType<typeof buildPostgresDatabases>[number];

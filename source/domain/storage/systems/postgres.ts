@@ -1,23 +1,28 @@
 import { kubectlLine } from '../../command-line.ts';
-import type { Damage, DataCopy, Hazard, StorageState } from '../types.ts';
-import { type Database, joinDatabases, type PostgresObjects, postgresLists } from './postgres-objects.ts';
-import type { CoreObjects, StorageSystem } from './system.ts';
+import type { DataCopy, DataDamage, NodeHazard, StorageState } from '../types.ts';
+import {
+  buildPostgresDatabases,
+  type PostgresDatabase,
+  type PostgresObjects,
+  postgresObjectLists,
+} from './postgres-objects.ts';
+import type { CoreKubernetesObjects, StorageSystem } from './system.ts';
 
 const healthyPhase = 'Cluster in healthy state';
 /**
  * In these phases all instances run, and an update waits for its turn or for a user (`primaryUpdateStrategy:
  * supervised`).
  */
-const restingPhases = ['Waiting for user action', 'Cluster upgrade delayed'];
+const pendingUpdatePhases = ['Waiting for user action', 'Cluster upgrade delayed'];
 
-function findDatabaseDamage(database: Database): Damage | null {
+function findDatabaseDamage(database: PostgresDatabase): DataDamage | null {
   const { id, namespace, name, wanted, ready, instances, phase, primary, nextPrimary } = database;
   if (database.isHibernated) return null;
-  const damage = (kind: string, gravity: Damage['gravity'], what: string): Damage => ({
+  const damage = (kind: string, gravity: DataDamage['gravity'], problem: string): DataDamage => ({
     key: `postgres/${kind}/${id}`,
     subject: id,
     gravity,
-    message: `the database ${id} ${what}`,
+    message: `the database ${id} ${problem}`,
     remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,
   });
   const fenced = instances.filter(({ isFenced }) => isFenced).length;
@@ -33,22 +38,29 @@ function findDatabaseDamage(database: Database): Damage | null {
   if (fenced > 0) return damage('fenced', 'notice', `has ${fenced} of ${wanted} instances fenced`);
   if (primary !== nextPrimary) return damage('switchover', 'degraded', 'is switching to another primary');
   if (phase === healthyPhase) return null;
-  const what = `reports "${phase || 'no phase'}"`;
-  return restingPhases.includes(phase) ? damage('resting', 'notice', what) : damage('phase', 'degraded', what);
+  const problem = `reports "${phase || 'no phase'}"`;
+  return pendingUpdatePhases.includes(phase)
+    ? damage('resting', 'notice', problem)
+    : damage('phase', 'degraded', problem);
 }
 
 type DrainBlocker = readonly [kind: string, why: string, remedy: string];
 
-const noBudgets = 'set spec.enablePDB to false';
-const spreadOut = `move an instance to another node, or ${noBudgets}`;
+const disableBudgetsRemedy = 'set spec.enablePDB to false';
+const moveInstanceRemedy = `move an instance to another node, or ${disableBudgetsRemedy}`;
 
 /**
  * Explains why the operator will not move the primary off this node after the cordon. This follows the operator's
  * `setPrimaryOnSchedulableNode`, which also applies to replica clusters and supervised updates.
  */
-function findPrimaryBlocker(database: Database, node: string, cordoned: ReadonlySet<string>): DrainBlocker | null {
+function findPrimaryBlocker(
+  database: PostgresDatabase,
+  node: string,
+  cordoned: ReadonlySet<string>,
+): DrainBlocker | null {
   const { wanted, ready, instances, primary } = database;
-  if (wanted === 1) return ['one-instance', 'has only one instance', `add a second instance, or ${noBudgets}`];
+  if (wanted === 1)
+    return ['one-instance', 'has only one instance', `add a second instance, or ${disableBudgetsRemedy}`];
   if (database.isPaused) {
     return ['paused', 'is not being reconciled', 'remove its annotation cnpg.io/reconciliationLoop'];
   }
@@ -63,8 +75,8 @@ function findPrimaryBlocker(database: Database, node: string, cordoned: Readonly
     ];
   }
   const replicas = instances.filter(({ name }) => name !== primary);
-  if (!database.recreatesInstances && replicas.some(({ dataNode: dataOn }) => dataOn === node)) {
-    return ['same-node', 'has its primary and a replica on local volumes of this node', spreadOut];
+  if (!database.recreatesInstances && replicas.some(({ dataNode }) => dataNode === node)) {
+    return ['same-node', 'has its primary and a replica on local volumes of this node', moveInstanceRemedy];
   }
   const [other] = replicas.flatMap((one) => one.node ?? []);
   if (other !== undefined && replicas.every((one) => one.node !== node && cordoned.has(one.node ?? ''))) {
@@ -74,17 +86,20 @@ function findPrimaryBlocker(database: Database, node: string, cordoned: Readonly
 }
 
 /** The budget allows one replica to be evicted, but a replica with a local volume cannot start elsewhere. */
-function findReplicaBlocker({ instances, primary, recreatesInstances }: Database, node: string): DrainBlocker | null {
-  const tied = instances.filter(({ name, dataNode: dataOn }) => name !== primary && dataOn === node);
+function findReplicaBlocker(
+  { instances, primary, recreatesInstances }: PostgresDatabase,
+  node: string,
+): DrainBlocker | null {
+  const tied = instances.filter(({ name, dataNode }) => name !== primary && dataNode === node);
   if (tied.length < 2 || recreatesInstances) return null;
-  return ['same-node', `has ${tied.length} replicas on local volumes of this node`, spreadOut];
+  return ['same-node', `has ${tied.length} replicas on local volumes of this node`, moveInstanceRemedy];
 }
 
-function drainHazard(database: Database, node: string, cordoned: ReadonlySet<string>): Hazard | null {
+function findDrainHazard(database: PostgresDatabase, node: string, cordoned: ReadonlySet<string>): NodeHazard | null {
   const { id, instances, primary, guardsPrimary, guardsReplicas } = database;
   const hasPrimary = guardsPrimary && instances.some((one) => one.name === primary && one.node === node);
-  const ofPrimary = hasPrimary ? findPrimaryBlocker(database, node, cordoned) : null;
-  const blocker = ofPrimary ?? (guardsReplicas ? findReplicaBlocker(database, node) : null);
+  const primaryBlocker = hasPrimary ? findPrimaryBlocker(database, node, cordoned) : null;
+  const blocker = primaryBlocker ?? (guardsReplicas ? findReplicaBlocker(database, node) : null);
   if (blocker === null) return null;
   const [kind, reason, remedy] = blocker;
   return {
@@ -93,13 +108,13 @@ function drainHazard(database: Database, node: string, cordoned: ReadonlySet<str
     node,
     status: 'blocked',
     when: 'drain',
-    budget: ofPrimary ? `${id}-primary` : id,
+    budget: primaryBlocker ? `${id}-primary` : id,
     message: `CloudNativePG will block the drain of ${node}: the database ${id} ${reason}`,
     remedy,
   };
 }
 
-function outage({ id, instances, wanted }: Database, node: string): Hazard | null {
+function findOutageHazard({ id, instances, wanted }: PostgresDatabase, node: string): NodeHazard | null {
   const ready = instances.filter(({ isReady }) => isReady);
   if (ready.length === 0 || ready.some((one) => one.node !== node)) return null;
   const about = { subject: id, node, when: 'down', budget: null } as const;
@@ -112,24 +127,24 @@ function outage({ id, instances, wanted }: Database, node: string): Hazard | nul
   return { ...about, key: `postgres/last-instance/${id}/${node}`, status: 'blocked', message, remedy };
 }
 
-function findDatabaseHazards(database: Database, cordoned: ReadonlySet<string>): readonly Hazard[] {
+function findDatabaseHazards(database: PostgresDatabase, cordoned: ReadonlySet<string>): readonly NodeHazard[] {
   if (database.isHibernated) return [];
   const nodes = new Set(database.instances.flatMap(({ node }) => node ?? []));
   return [...nodes].flatMap((node) =>
-    [drainHazard(database, node, cordoned), outage(database, node)].filter((one) => one !== null),
+    [findDrainHazard(database, node, cordoned), findOutageHazard(database, node)].filter((one) => one !== null),
   );
 }
 
-function listDataCopies({ id, instances, isHibernated }: Database): readonly DataCopy[] {
-  return [...new Set(instances.flatMap(({ dataNode: dataOn }) => dataOn ?? []))].map((node) => ({
+function listDataCopies({ id, instances, isHibernated }: PostgresDatabase): readonly DataCopy[] {
+  return [...new Set(instances.flatMap(({ dataNode }) => dataNode ?? []))].map((node) => ({
     node,
     subject: id,
     elsewhere: isHibernated ? null : instances.filter((one) => one.isReady && one.dataNode !== node).length,
   }));
 }
 
-function judge(objects: PostgresObjects, core: CoreObjects): Partial<StorageState> {
-  const databases = joinDatabases(objects, core);
+function assessPostgres(objects: PostgresObjects, core: CoreKubernetesObjects): Partial<StorageState> {
+  const databases = buildPostgresDatabases(objects, core);
   const cordoned = new Set(core.nodes.filter((node) => node.cordoned).map(({ name }) => name));
   const nodeByPod = new Map(core.pods.map(({ namespace, name, node }) => [`${namespace}/${name}`, node]));
   return {
@@ -150,13 +165,13 @@ function judge(objects: PostgresObjects, core: CoreObjects): Partial<StorageStat
   };
 }
 
-export const postgres: StorageSystem<typeof postgresLists> = {
+export const postgresSystem: StorageSystem<typeof postgresObjectLists> = {
   id: 'postgres',
   title: 'CloudNativePG',
   group: 'postgresql.cnpg.io',
   version: 'v1',
-  lists: postgresLists,
+  lists: postgresObjectLists,
   detectedBy: ['clusters'],
   pods: 'cnpg.io/cluster',
-  judge,
+  judge: assessPostgres,
 };

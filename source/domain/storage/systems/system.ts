@@ -3,7 +3,7 @@ import type { StorageState } from '../types.ts';
 import type { ObjectField } from './field.ts';
 
 /** Describes how to read one kind of Kubernetes object that a storage system needs. */
-export interface ObjectList<T> {
+export interface ObjectListSpec<T> {
   /** This is set only for a kind outside the system's API group, e.g. "/api/v1". */
   readonly api?: string;
   /** If true, a list that cannot be read counts as empty. */
@@ -20,7 +20,7 @@ export interface StoragePod {
   readonly isTerminating: boolean;
 }
 
-export interface CoreObjects {
+export interface CoreKubernetesObjects {
   readonly nodes: readonly { readonly name: string; readonly ready: boolean; readonly cordoned: boolean }[];
   /** This includes at least the pods that match the system's `pods` selector. */
   readonly pods: readonly StoragePod[];
@@ -33,12 +33,14 @@ export interface CoreObjects {
   readonly now: number;
 }
 
-type Lists = Readonly<Record<string, ObjectList<unknown>>>;
+type ObjectListSpecs = Readonly<Record<string, ObjectListSpec<unknown>>>;
 
-export type ParsedObjects<L extends Lists> = { readonly [K in keyof L]: readonly ReturnType<L[K]['parse']>[] };
+export type ParsedObjects<L extends ObjectListSpecs> = {
+  readonly [K in keyof L]: readonly ReturnType<L[K]['parse']>[];
+};
 
 /** Declares how to read and evaluate a storage system or database operator. */
-export interface StorageSystem<L extends Lists = Lists> {
+export interface StorageSystem<L extends ObjectListSpecs = ObjectListSpecs> {
   readonly id: string;
   readonly title: string;
   /** `group` is the system's API group, and `version` is the API version that the rules understand. */
@@ -54,7 +56,7 @@ export interface StorageSystem<L extends Lists = Lists> {
   /** This label selector matches the pods that the rules need. It is null if they need none. */
   readonly pods: string | null;
   /** Any part of the state that the result omits counts as empty. */
-  judge(objects: ParsedObjects<L>, core: CoreObjects): Partial<StorageState>;
+  judge(objects: ParsedObjects<L>, core: CoreKubernetesObjects): Partial<StorageState>;
 }
 
 export const emptyStorageState: StorageState = {
@@ -68,9 +70,9 @@ export const emptyStorageState: StorageState = {
   checkedAt: null,
 };
 
-export const isServing = ({ isReady, isTerminating }: StoragePod): boolean => isReady && !isTerminating;
+export const isPodServing = ({ isReady, isTerminating }: StoragePod): boolean => isReady && !isTerminating;
 
 /** Pods that have no node are left out. */
-export function podsByNode(pods: readonly StoragePod[]): readonly (readonly [string, readonly StoragePod[]])[] {
+export function groupPodsByNode(pods: readonly StoragePod[]): readonly (readonly [string, readonly StoragePod[]])[] {
   return [...Map.groupBy(pods, ({ node }) => node ?? '')].filter(([node]) => node !== '');
 }

@@ -1,21 +1,21 @@
 import { talosctlLine } from '../../command-line.ts';
-import { getLoadError, lastValue } from '../../loaded.ts';
-import { isVersion } from '../../minors.ts';
+import { getLastValue, getLoadError } from '../../loaded.ts';
+import { isFullVersion } from '../../minors.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
-import { finding } from '../../preflight/finding.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { getVersionSkew, programFor } from '../../preflight/planned-commands.ts';
+import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, type Draft, getUpgradeTargets } from './check.ts';
+import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
-const needed = 'os:admin';
+const requiredRole = 'os:admin';
 
-function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
+function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] {
   const findings: Finding[] = [];
   if (readOnly) {
     findings.push(
-      finding(
+      makeFinding(
         'warning',
         'this session is read-only: it can plan but not change anything',
         'to upgrade, start talos-tui without --read-only, or set readOnly to false',
@@ -24,19 +24,19 @@ function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
   }
   if (roles === null) {
     findings.push(
-      finding(
+      makeFinding(
         'warning',
-        `could not check whether the talosconfig has the role ${needed}`,
+        `could not check whether the talosconfig has the role ${requiredRole}`,
         `check its roles: ${talosctlLine('config', 'info')}`,
       ),
     );
-  } else if (!roles.includes(needed)) {
+  } else if (!roles.includes(requiredRole)) {
     const has = roles.length === 0 ? 'no role' : roles.join(', ');
     findings.push(
-      finding(
+      makeFinding(
         'blocked',
-        `the talosconfig has ${has}, but an upgrade needs ${needed}`,
-        `use a talosconfig with ${needed}`,
+        `the talosconfig has ${has}, but an upgrade needs ${requiredRole}`,
+        `use a talosconfig with ${requiredRole}`,
       ),
     );
   }
@@ -44,81 +44,95 @@ function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
 }
 
 /** Checks whether this talosconfig and this session may upgrade at all. */
-export const accessCheck: CheckRule = (input) =>
-  conclude(
-    { id: 'access', title: 'Access', passed: `the talosconfig has ${needed}`, findings: roleFindings(input) },
+export const accessCheck: UpgradeCheckRule = (input) =>
+  buildUpgradeCheck(
+    {
+      id: 'access',
+      title: 'Access',
+      passed: `the talosconfig has ${requiredRole}`,
+      findings: findAccessProblems(input),
+    },
     input,
   );
 
 /** Pairs a talosctl binary with the nodes that it upgrades. */
-interface Use {
+interface TalosctlAssignment {
   readonly program: TalosctlProgram;
   readonly nodes: readonly NodePlan[];
 }
 
-function groupNodesByTalosctl({ survey }: PlanInput, draft: Draft): readonly Use[] {
-  const uses = new Map<TalosctlProgram, NodePlan[]>();
+function groupNodesByTalosctl({ survey }: PlanInput, draft: UpgradePlanDraft): readonly TalosctlAssignment[] {
+  const assignments = new Map<TalosctlProgram, NodePlan[]>();
   for (const node of getUpgradeTargets(draft)) {
-    const program = programFor(node.from, survey.cluster.programs);
-    uses.set(program, [...(uses.get(program) ?? []), node]);
+    const program = chooseTalosctl(node.from, survey.cluster.programs);
+    assignments.set(program, [...(assignments.get(program) ?? []), node]);
   }
-  return [...uses].map(([program, nodes]) => ({ program, nodes }));
+  return [...assignments].map(([program, nodes]) => ({ program, nodes }));
 }
 
-const configure = 'configure a talosctl for its minor: talosctl.perMinor in config.json';
+const configureTalosctlRemedy = 'configure a talosctl for its minor: talosctl.perMinor in config.json';
 
 /** The available flags depend on the version, so an unknown version is as bad as no talosctl. */
-function unknownVersion({ program, nodes }: Use): readonly Finding[] {
-  const version = lastValue(program.version);
-  if (program.version.status === 'loading' || (version !== null && isVersion(version))) return [];
+function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): readonly Finding[] {
+  const version = getLastValue(program.version);
+  if (program.version.status === 'loading' || (version !== null && isFullVersion(version))) return [];
   const error = getLoadError(program.version);
   const cause = version === null ? error?.message : `it reports ${version}`;
   const reason = `the version of ${program.path}, for ${formatNodePlanNames(nodes)}, is unknown: ${cause}`;
-  return [finding('blocked', reason, error?.hint ?? 'check that it can be started')];
+  return [makeFinding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 
-function tooFar({ program, nodes }: Use): readonly Finding[] {
-  const version = lastValue(program.version);
+function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment): readonly Finding[] {
+  const version = getLastValue(program.version);
   return nodes
     .filter(({ from }) => version !== null && getVersionSkew(program, from) === 'too far')
     .map(({ name, from, address }) =>
-      finding('blocked', `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`, configure, {
-        address,
-        key: 'talosctl-skew',
-      }),
+      makeFinding(
+        'blocked',
+        `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`,
+        configureTalosctlRemedy,
+        {
+          address,
+          key: 'talosctl-skew',
+        },
+      ),
     );
 }
 
 /** A talosctl that fits the version before the step may be too old after it, when it watches and verifies the node. */
-function tooFarAfter({ program }: Use, { step }: Draft, before: readonly Finding[]): readonly Finding[] {
+function checkSkewAfterStep(
+  { program }: TalosctlAssignment,
+  { step }: UpgradePlanDraft,
+  before: readonly Finding[],
+): readonly Finding[] {
   if (!step || before.length > 0 || getVersionSkew(program, step.to) !== 'too far') return [];
-  const reason = `talosctl ${lastValue(program.version)} is more than one minor away from ${step.to}, which the nodes run after the step`;
-  return [finding('warning', reason, 'use a newer talosctl for the next step')];
+  const reason = `talosctl ${getLastValue(program.version)} is more than one minor away from ${step.to}, which the nodes run after the step`;
+  return [makeFinding('warning', reason, 'use a newer talosctl for the next step')];
 }
 
-function passedText(uses: readonly Use[]): string {
-  const summaries = uses.map(({ program, nodes }) => {
+function talosctlPassedText(assignments: readonly TalosctlAssignment[]): string {
+  const summaries = assignments.map(({ program, nodes }) => {
     const skews = nodes.map(({ from }) => getVersionSkew(program, from));
     const skew = skews.every((one) => one === 'same') ? 'the same minor' : 'at most one minor apart';
-    return `talosctl ${lastValue(program.version)}: ${skew}`;
+    return `talosctl ${getLastValue(program.version)}: ${skew}`;
   });
   return summaries.join(', ');
 }
 
-export const talosctlCheck: CheckRule = (input, draft) => {
-  const uses = groupNodesByTalosctl(input, draft);
-  const findings = uses.flatMap((use) => {
-    const before = [...unknownVersion(use), ...tooFar(use)];
-    return [...before, ...tooFarAfter(use, draft, before)];
+export const talosctlCheck: UpgradeCheckRule = (input, draft) => {
+  const assignments = groupNodesByTalosctl(input, draft);
+  const findings = assignments.flatMap((assignment) => {
+    const before = [...checkTalosctlVersionKnown(assignment), ...checkSkewBeforeStep(assignment)];
+    return [...before, ...checkSkewAfterStep(assignment, draft, before)];
   });
-  const reading = uses.filter(({ program }) => program.version.status === 'loading');
+  const reading = assignments.filter(({ program }) => program.version.status === 'loading');
   const paths = reading.map(({ program }) => program.path).join(', ');
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'talosctl',
       title: 'talosctl',
-      passed: passedText(uses),
-      isNeeded: uses.length > 0,
+      passed: talosctlPassedText(assignments),
+      isNeeded: assignments.length > 0,
       findings,
       reading: reading.length === 0 ? null : `the version of ${paths}`,
     },

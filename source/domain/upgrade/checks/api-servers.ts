@@ -1,21 +1,21 @@
-import { clusterEtcdCheck, etcdUnknown } from '../../doctor/etcd.ts';
-import { apiServersPassed, checkApiServers } from '../../preflight/api-servers.ts';
-import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
+import { checkEtcdQuorum, explainUnknownEtcdState } from '../../doctor/etcd.ts';
+import { apiServersPassedText, checkApiServers } from '../../preflight/api-servers.ts';
+import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
-export const lastApiServerCheck: CheckRule = (input, draft) => {
+export const lastApiServerCheck: UpgradeCheckRule = (input, draft) => {
   // Without quorum no API server serves, and the checks of etcd already block.
   const isNeeded =
     input.etcd.memberCount !== 1 &&
-    etcdUnknown(input.etcd) === null &&
-    clusterEtcdCheck(input.etcd).findings.length === 0;
+    explainUnknownEtcdState(input.etcd) === null &&
+    checkEtcdQuorum(input.etcd).findings.length === 0;
   const stopping = getUpgradeTargets(draft)
     .filter(({ role }) => role !== 'worker' && isNeeded)
     .map(({ address, name }) => ({ address, name, gone: [] }));
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'api-servers',
       title: 'API servers',
-      passed: apiServersPassed,
+      passed: apiServersPassedText,
       isNeeded: stopping.length > 0,
       ...checkApiServers(input, stopping),
     },

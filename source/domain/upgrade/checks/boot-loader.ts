@@ -1,14 +1,14 @@
-import { lastValue } from '../../loaded.ts';
-import { isFrom } from '../../minors.ts';
-import { groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
-import { finding } from '../../preflight/finding.ts';
-import { nextBootFindings } from '../../preflight/next-boot.ts';
+import { getLastValue } from '../../loaded.ts';
+import { isAtLeastMinor } from '../../minors.ts';
+import { createUnreadWarnings, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { makeFinding } from '../../preflight/finding.ts';
+import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, getDrainMode, getUpgradeTargets } from './check.ts';
+import { buildUpgradeCheck, getDrainMode, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
-const what = 'the boot loader';
-const boardArgument = 'talos.board=';
+const checkSubjectText = 'the boot loader';
+const boardArgumentPrefix = 'talos.board=';
 
 /** Only the upgrade API of Talos 1.13 and newer drops the extra kernel arguments (T#13967). */
 function describeKernelArgsOutcome(node: NodePlan): string {
@@ -18,22 +18,22 @@ function describeKernelArgsOutcome(node: NodePlan): string {
 }
 
 /** Talos installs itself on these platforms. On others it ignores the install settings. */
-const installingPlatforms: readonly string[] = ['metal', 'equinixMetal'];
+const selfInstallPlatforms: readonly string[] = ['metal', 'equinixMetal'];
 
 /**
  * Installers of Talos 1.12 and newer reject a machine configuration with both settings, whichever boot loader the node
  * has (Config.Validate in Talos' v1alpha1_validation.go).
  */
-function refusedFinding(node: NodePlan, survey: NodeSurvey, input: PlanInput): readonly Finding[] {
+function checkKernelArgsConflict(node: NodePlan, survey: NodeSurvey, input: PlanInput): readonly Finding[] {
   const { name, address, to } = node;
-  const { extraKernelArguments = [], grubUsesImageArguments = false } = lastValue(survey.configuration) ?? {};
+  const { extraKernelArguments = [], grubUsesImageArguments = false } = getLastValue(survey.configuration) ?? {};
   const record = input.nodes.find((one) => one.address === address);
-  const platform = (record && lastValue(record.facts.version)?.platform) ?? null;
-  const isInstalling = platform === null || installingPlatforms.includes(platform);
+  const platform = (record && getLastValue(record.facts.version)?.platform) ?? null;
+  const isInstalling = platform === null || selfInstallPlatforms.includes(platform);
   if (!grubUsesImageArguments || extraKernelArguments.length === 0 || !isInstalling) return [];
-  if (isFrom('1.12', to) === false) return [];
+  if (isAtLeastMinor('1.12', to) === false) return [];
   return [
-    finding(
+    makeFinding(
       'blocked',
       `${name} has both extraKernelArgs and grubUseUKICmdline: true, which the installer rejects`,
       "move the arguments to the image's schematic and remove extraKernelArgs, or set grubUseUKICmdline to false",
@@ -43,28 +43,28 @@ function refusedFinding(node: NodePlan, survey: NodeSurvey, input: PlanInput): r
 }
 
 /** A UKI contains its kernel arguments, whereas GRUB gets them from the configuration. */
-function grubFinding(node: NodePlan, survey: NodeSurvey): readonly Finding[] {
+function checkGrubKernelArgs(node: NodePlan, survey: NodeSurvey): readonly Finding[] {
   const { name, address, from } = node;
-  const configuration = lastValue(survey.configuration);
+  const configuration = getLastValue(survey.configuration);
   const extra = configuration?.grubUsesImageArguments ? [] : (configuration?.extraKernelArguments ?? []);
-  const security = lastValue(survey.security);
+  const security = getLastValue(survey.security);
   const isUki = security?.bootedWithUki ?? (security?.secureBoot ? true : null);
-  if (extra.length === 0 || isUki === true || isFrom('1.13', from) !== true) return [];
+  if (extra.length === 0 || isUki === true || isAtLeastMinor('1.13', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
   const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
-  return [finding('warning', reason, "move them to the image's schematic when you can", { address })];
+  return [makeFinding('warning', reason, "move them to the image's schematic when you can", { address })];
 }
 
 /** Since 1.7, a board's firmware and boot loader come from an overlay in its image (Talos 1.7 release notes). */
-function boardFinding({ name, address, from, to, image }: NodePlan, survey: NodeSurvey): readonly Finding[] {
-  const board = lastValue(survey.kernelArguments)
-    ?.find((word) => word.startsWith(boardArgument))
-    ?.slice(boardArgument.length);
-  const isAffected = isFrom('1.7', from) === false && isFrom('1.7', to) !== false;
+function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey: NodeSurvey): readonly Finding[] {
+  const board = getLastValue(survey.kernelArguments)
+    ?.find((word) => word.startsWith(boardArgumentPrefix))
+    ?.slice(boardArgumentPrefix.length);
+  const isAffected = isAtLeastMinor('1.7', from) === false && isAtLeastMinor('1.7', to) !== false;
   // The `images` check rejects other images for a board, but the content of a custom image is unknown.
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
   return [
-    finding(
+    makeFinding(
       'warning',
       `${name} is a board (${board}): since Talos 1.7 it boots only if its image has the board's overlay`,
       'make sure the image includes that overlay',
@@ -74,68 +74,68 @@ function boardFinding({ name, address, from, to, image }: NodePlan, survey: Node
 }
 
 /** From 1.15 on, Talos loads the IPVS modules only if they are configured (Talos 1.15 release notes). */
-function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
-  const configurations = Object.values(survey.nodes).map(({ configuration }) => lastValue(configuration));
-  const isLoaded = lastValue(getNodeSurvey(survey, address).configuration)?.kernelModules?.includes('ip_vs');
-  const isAffected = isFrom('1.15', from) === false && isFrom('1.15', to) === true;
+function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
+  const configurations = Object.values(survey.nodes).map(({ configuration }) => getLastValue(configuration));
+  const isLoaded = getLastValue(getNodeSurvey(survey, address).configuration)?.kernelModules?.includes('ip_vs');
+  const isAffected = isAtLeastMinor('1.15', from) === false && isAtLeastMinor('1.15', to) === true;
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
   const remedy = 'first add ip_vs and its schedulers to the kernel modules in the machine configuration';
-  return [finding('warning', reason, remedy, { address })];
+  return [makeFinding('warning', reason, remedy, { address })];
 }
 
 /**
  * Talos 1.15 uses version 4 of containerd's configuration, which silently ignores settings in their old location, and
  * it has no `nvidia` runtime (Talos 1.15 release notes).
  */
-function containerdFindings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
-  if (isFrom('1.15', from) !== false || isFrom('1.15', to) !== true) return [];
-  const { oldContainerd = [] } = lastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
+function checkContainerdSettings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
+  if (isAtLeastMinor('1.15', from) !== false || isAtLeastMinor('1.15', to) !== true) return [];
+  const { oldContainerd = [] } = getLastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
   const record = input.nodes.find((one) => one.address === address);
-  const extensions = (record && lastValue(record.facts.extensions)?.list) ?? [];
+  const extensions = (record && getLastValue(record.facts.extensions)?.list) ?? [];
   const toolkit = extensions.find((one) => one.name.startsWith('nvidia-container-toolkit'));
   const old = `${name} has settings for containerd that Talos ${to} no longer supports: ${oldContainerd.join(', ')}`;
   const gone = `${name} has ${toolkit?.name}, but Talos ${to} has no runtime "nvidia": pods with that RuntimeClass would fail`;
   return [
     ...(oldContainerd.length === 0
       ? []
-      : [finding('warning', old, 'write them for version 4 of its configuration', { address })]),
+      : [makeFinding('warning', old, 'write them for version 4 of its configuration', { address })]),
     ...(toolkit === undefined
       ? []
-      : [finding('warning', gone, 'remove runtimeClassName: nvidia from the pods first', { address })]),
+      : [makeFinding('warning', gone, 'remove runtimeClassName: nvidia from the pods first', { address })]),
   ];
 }
 
-function nodeFindings(node: NodePlan, input: PlanInput): readonly Finding[] {
+function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Finding[] {
   const read = getNodeSurvey(input.survey, node.address);
   return [
-    ...refusedFinding(node, read, input),
-    ...grubFinding(node, read),
-    ...boardFinding(node, read),
-    ...ipvsFinding(node, input),
-    ...containerdFindings(node, input),
+    ...checkKernelArgsConflict(node, read, input),
+    ...checkGrubKernelArgs(node, read),
+    ...checkBoardOverlay(node, read),
+    ...checkIpvsModules(node, input),
+    ...checkContainerdSettings(node, input),
   ];
 }
 
-function defaultFindings({ address, name }: NodePlan, input: PlanInput): readonly Finding[] {
+function checkDefaultBootEntry({ address, name }: NodePlan, input: PlanInput): readonly Finding[] {
   const record = input.nodes.find((one) => one.address === address);
-  return record ? nextBootFindings(input, record, name, true) : [];
+  return record ? checkNextBoot(input, record, name, true) : [];
 }
 
-const isNewApi = ({ from }: NodePlan) => isFrom('1.13', from) !== false;
-const isChecked = ({ to }: NodePlan) => isFrom('1.12', to) !== false;
+const hasNewUpgradeApi = ({ from }: NodePlan) => isAtLeastMinor('1.13', from) !== false;
+const hasValidatingInstaller = ({ to }: NodePlan) => isAtLeastMinor('1.12', to) !== false;
 
 /** Each fact is read only from the nodes for which it makes a difference. */
-const facts = [
-  { fact: 'security', isNeeded: isNewApi },
-  { fact: 'configuration', isNeeded: isChecked },
-  { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => isFrom('1.7', from) !== true },
+const requiredFacts = [
+  { fact: 'security', isNeeded: hasNewUpgradeApi },
+  { fact: 'configuration', isNeeded: hasValidatingInstaller },
+  { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => isAtLeastMinor('1.7', from) !== true },
 ] as const;
 
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
-export const bootLoaderCheck: CheckRule = (input, draft) => {
+export const bootLoaderCheck: UpgradeCheckRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
-  const results = facts.map(({ fact, isNeeded }) =>
+  const results = requiredFacts.map(({ fact, isNeeded }) =>
     groupNodeReadResults<unknown>(
       targets.filter(isNeeded),
       input,
@@ -148,21 +148,21 @@ export const bootLoaderCheck: CheckRule = (input, draft) => {
     input,
     (address) => getNodeSurvey(input.survey, address).defaultVersion,
   );
-  const reading = targets.filter((node) => [...results, defaults].some((answers) => answers.reading.includes(node)));
-  return conclude(
+  const reading = targets.filter((node) => [...results, defaults].some((result) => result.reading.includes(node)));
+  return buildUpgradeCheck(
     {
       id: 'boot-loader',
       title: 'Boot loader',
       passed: 'kernel arguments are kept',
       isNeeded: targets.length > 0,
       findings: [
-        ...targets.flatMap((node) => [...defaultFindings(node, input), ...nodeFindings(node, input)]),
-        ...unreadFindings(
-          what,
+        ...targets.flatMap((node) => [...checkDefaultBootEntry(node, input), ...checkNodeBootSettings(node, input)]),
+        ...createUnreadWarnings(
+          checkSubjectText,
           results.flatMap(({ unread }) => unread),
         ),
       ],
-      reading: readingText(what, reading),
+      reading: describePendingRead(checkSubjectText, reading),
     },
     input,
   );

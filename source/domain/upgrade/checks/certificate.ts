@@ -1,15 +1,15 @@
 import { talosctlLine } from '../../command-line.ts';
-import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
+import { checkClientCertificate } from '../../doctor/access.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
 import { minuteMs } from '../../duration.ts';
-import { finding } from '../../preflight/finding.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, getUpgradeTargets } from './check.ts';
+import { pluralize } from '../../words.ts';
+import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
-const perNode = 10 * minuteMs;
+const estimatedMsPerNode = 10 * minuteMs;
 const minValidityMs = 60 * minuteMs;
 
 function formatUtcDateTime(at: number): string {
@@ -17,11 +17,11 @@ function formatUtcDateTime(at: number): string {
 }
 
 /** Reports the doctor's talosconfig findings, and blocks if the certificate expires before the upgrade ends. */
-function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
+function checkCertificateExpiry(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
     return [
-      finding(
+      makeFinding(
         'warning',
         'could not check when the client certificate expires',
         `run: ${talosctlLine('config', 'info')}`,
@@ -30,13 +30,13 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   }
   const controlPlane = draft.nodes.find(({ role }) => role === 'controlplane')?.address ?? 'CONTROL-PLANE';
   const targets = getUpgradeTargets(draft).length;
-  const needed = Math.max(minValidityMs, targets * (perNode + choices.drainTimeout * 1000));
-  return talosconfigCheck(input, controlPlane).findings.map((diagnosis) => {
+  const needed = Math.max(minValidityMs, targets * (estimatedMsPerNode + choices.drainTimeout * 1000));
+  return checkClientCertificate(input, controlPlane).findings.map((diagnosis) => {
     const isTooSoon = notAfter > now && notAfter < now + needed;
     const reason = isTooSoon
-      ? `the client certificate expires on ${formatUtcDateTime(notAfter)}, too soon to upgrade ${counted(targets, 'node')}`
+      ? `the client certificate expires on ${formatUtcDateTime(notAfter)}, too soon to upgrade ${pluralize(targets, 'node')}`
       : diagnosis.text;
-    return finding(
+    return makeFinding(
       isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning',
       reason,
       formatRemedyClause(diagnosis),
@@ -45,8 +45,11 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
 }
 
 /** Checks that the client certificate stays valid until the upgrade is done. */
-export const certificateCheck: CheckRule = (input, draft) => {
+export const certificateCheck: UpgradeCheckRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${formatUtcDateTime(notAfter)}`;
-  return conclude({ id: 'certificate', title: 'Certificate', passed, findings: expiryFindings(input, draft) }, input);
+  return buildUpgradeCheck(
+    { id: 'certificate', title: 'Certificate', passed, findings: checkCertificateExpiry(input, draft) },
+    input,
+  );
 };

@@ -1,44 +1,44 @@
-import { isFrom } from '../../minors.ts';
-import { memberOn } from '../../node-facts.ts';
-import { type CheckFindings, checkFrom } from '../../preflight/finding.ts';
-import type { Check, CheckId, NodePlan, PlanInput, TalosStep, UpgradePath } from '../../preflight/plan.ts';
+import { isAtLeastMinor } from '../../minors.ts';
+import { findNodeMemberId } from '../../node-facts.ts';
+import { buildCheck, type CheckDraft } from '../../preflight/finding.ts';
+import type { Check, CheckId, NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
 
 /** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
-export interface Draft {
+export interface UpgradePlanDraft {
   readonly path: UpgradePath;
-  readonly step: TalosStep | null;
+  readonly step: TalosUpgradeStep | null;
   /** The nodes to upgrade come first, in order, followed by the others. */
   readonly nodes: readonly NodePlan[];
 }
 
 /** A check must be a pure function. */
-export type CheckRule = (input: PlanInput, draft: Draft) => Check;
+export type UpgradeCheckRule = (input: PlanInput, draft: UpgradePlanDraft) => Check;
 
-export const conclude = (result: CheckFindings<CheckId>, input: PlanInput): Check =>
-  checkFrom(result, input.choices.overrides);
+export const buildUpgradeCheck = (result: CheckDraft<CheckId>, input: PlanInput): Check =>
+  buildCheck(result, input.choices.overrides);
 
 /** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
 type DrainMode = 'talosctl' | 'node' | 'nobody';
 
 /** The mode follows from the command or, if there is none, from the node's version. */
 export function getDrainMode({ command, from }: NodePlan): DrainMode {
-  if (command === null) return isFrom('1.13', from) ? 'talosctl' : 'node';
+  if (command === null) return isAtLeastMinor('1.13', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';
 }
 
 /** Lists the nodes to upgrade with their etcd members. Each is back before the next one goes down. */
-export function listDownNodes({ nodes, etcd }: PlanInput, draft: Draft): readonly (NodePlan & DownNode)[] {
+export function listDownNodes({ nodes, etcd }: PlanInput, draft: UpgradePlanDraft): readonly (NodePlan & DownNode)[] {
   return getUpgradeTargets(draft).map((node) => {
     const { name, role, address } = node;
     const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
-    const memberId = record ? memberOn(record, etcd) : null;
+    const memberId = record ? findNodeMemberId(record, etcd) : null;
     return { ...node, loss: { name, role, memberId, leaves: false, down: [], left: [] } };
   });
 }
 
 /** Returns the nodes to upgrade in this step, in order. */
-export function getUpgradeTargets({ nodes }: Draft): readonly NodePlan[] {
+export function getUpgradeTargets({ nodes }: UpgradePlanDraft): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
 }

@@ -1,26 +1,31 @@
-import { isAddress } from '../../address.ts';
-import { formatNodePlanNames, groupNodeReadResults, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { isIpAddress } from '../../address.ts';
+import {
+  createUnreadWarnings,
+  describePendingRead,
+  formatNodePlanNames,
+  groupNodeReadResults,
+} from '../../preflight/answers.ts';
 import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
-import { endpointFor } from '../../preflight/endpoint.ts';
-import { finding } from '../../preflight/finding.ts';
+import { chooseEndpointForNode } from '../../preflight/endpoint.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
-import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
+import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 /** Only the user can know where a tunnel ends. */
 function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
-  const tunnelled = targets.filter(({ address }) => endpointFor(address, input).kind === 'tunnel');
+  const tunnelled = targets.filter(({ address }) => chooseEndpointForNode(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];
   const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel`;
-  return [finding('warning', reason, 'make sure that it does not end at the node itself')];
+  return [makeFinding('warning', reason, 'make sure that it does not end at the node itself')];
 }
 
 /** Checks that each node has an endpoint that stays up while the node is down. */
-export const endpointCheck: CheckRule = (input, draft) => {
+export const endpointCheck: UpgradeCheckRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const shared = checkEndpoints(input, targets, upgradePolicy);
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'endpoint',
       title: 'Endpoints',
@@ -33,20 +38,20 @@ export const endpointCheck: CheckRule = (input, draft) => {
   );
 };
 
-const what = 'the cluster endpoint in the machine configuration';
+const clusterEndpointSubjectText = 'the cluster endpoint in the machine configuration';
 
-const notWritten = finding(
+const noClusterEndpointWarning = makeFinding(
   'warning',
   'could not check the cluster endpoint: no machine configuration contains it',
   null,
 );
 
-function hostFinding(host: string, targets: readonly NodePlan[], input: PlanInput): readonly Finding[] {
+function checkClusterEndpointHost(host: string, targets: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const owned = checkClusterEndpoint(input, host, targets);
   if (owned) return [owned];
-  if (isAddress(host)) return [];
+  if (isIpAddress(host)) return [];
   return [
-    finding(
+    makeFinding(
       'warning',
       `could not check the cluster endpoint ${host}, a host name: if it points to only one node, kubectl fails while that node is down`,
       null,
@@ -55,7 +60,7 @@ function hostFinding(host: string, targets: readonly NodePlan[], input: PlanInpu
 }
 
 /** Checks that kubectl keeps working during the upgrade. */
-export const clusterEndpointCheck: CheckRule = (input, draft) => {
+export const clusterEndpointCheck: UpgradeCheckRule = (input, draft) => {
   const { reading, unread } = groupNodeReadResults(
     draft.nodes,
     input,
@@ -65,15 +70,20 @@ export const clusterEndpointCheck: CheckRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const isUnread = known.length === 0 && reading.length === 0 && targets.length > 0;
   // The whole cluster has one endpoint, so one node that reports it is enough.
-  const missing = unread.length > 0 ? unreadFindings(what, unread) : [notWritten];
-  return conclude(
+  const missing =
+    unread.length > 0 ? createUnreadWarnings(clusterEndpointSubjectText, unread) : [noClusterEndpointWarning];
+  return buildUpgradeCheck(
     {
       id: 'cluster-endpoint',
       title: 'Cluster endpoint',
       passed: `${known.join(', ')} is not one of the nodes being upgraded`,
       isNeeded: targets.length > 0,
-      findings: [...known.flatMap((host) => hostFinding(host, targets, input)), ...(isUnread ? missing : [])],
-      reading: known.length === 0 && targets.length > 0 ? readingText(what, reading) : null,
+      findings: [
+        ...known.flatMap((host) => checkClusterEndpointHost(host, targets, input)),
+        ...(isUnread ? missing : []),
+      ],
+      reading:
+        known.length === 0 && targets.length > 0 ? describePendingRead(clusterEndpointSubjectText, reading) : null,
     },
     input,
   );

@@ -1,15 +1,21 @@
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
-import { finding } from '../../preflight/finding.ts';
-import type { NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import { makeFinding } from '../../preflight/finding.ts';
+import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
-import { type CheckRule, conclude, type Draft, getUpgradeTargets, listDownNodes } from './check.ts';
+import {
+  buildUpgradeCheck,
+  getUpgradeTargets,
+  listDownNodes,
+  type UpgradeCheckRule,
+  type UpgradePlanDraft,
+} from './check.ts';
 
-export const etcdCheck: CheckRule = (input, draft) => {
+export const etcdCheck: UpgradeCheckRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'etcd',
       title: 'etcd',
@@ -20,57 +26,61 @@ export const etcdCheck: CheckRule = (input, draft) => {
   );
 };
 
-const hasEtcd = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker';
+const isEtcdNode = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker';
 
 /** A rollback is possible for as long as one control plane keeps the old etcd. */
-function stayingBehind(after: string, { releases }: PlanInput, { nodes }: Draft): readonly NodePlan[] {
+function listNodesKeepingOldEtcd(
+  after: string,
+  { releases }: PlanInput,
+  { nodes }: UpgradePlanDraft,
+): readonly NodePlan[] {
   return nodes.filter(({ part, from, ...node }) => {
-    if (!hasEtcd(node) || (part !== 'left out' && part !== 'not known')) return false;
+    if (!isEtcdNode(node) || (part !== 'left out' && part !== 'not known')) return false;
     return from === null || getBundledEtcdVersion(releases, from) !== after;
   });
 }
 
 function warnEtcdRollbackLimit(
-  { from, to }: NonNullable<TalosStep['etcd']>,
+  { from, to }: NonNullable<TalosUpgradeStep['etcd']>,
   input: PlanInput,
-  draft: Draft,
+  draft: UpgradePlanDraft,
 ): readonly Finding[] {
-  const last = getUpgradeTargets(draft).findLast(hasEtcd);
+  const last = getUpgradeTargets(draft).findLast(isEtcdNode);
   if (!last) return [];
   const change = `etcd goes from ${from} to ${to}`;
-  const staying = stayingBehind(to, input, draft);
+  const staying = listNodesKeepingOldEtcd(to, input, draft);
   const about = { address: last.address };
   if (staying.length > 0) {
     const reason = `${change}: you can go back only while ${formatNodePlanNames(staying)} runs the old version`;
-    return [finding('warning', reason, 'keep the etcd snapshot', about)];
+    return [makeFinding('warning', reason, 'keep the etcd snapshot', about)];
   }
   const reason = `${change}: you cannot go back after the last control plane, ${last.name}`;
-  return [finding('warning', reason, 'check the others before it, and keep the etcd snapshot', about)];
+  return [makeFinding('warning', reason, 'check the others before it, and keep the etcd snapshot', about)];
 }
 
-function versionFindings(input: PlanInput, draft: Draft): readonly Finding[] {
+function checkEtcdVersionChange(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
   const { step } = draft;
   const { releases } = input;
-  if (!step || !getUpgradeTargets(draft).some(hasEtcd)) return [];
+  if (!step || !getUpgradeTargets(draft).some(isEtcdNode)) return [];
   if (step.etcd) return warnEtcdRollbackLimit(step.etcd, input, draft);
   if (getBundledEtcdVersion(releases, step.from) && getBundledEtcdVersion(releases, step.to)) return [];
   const reason = `could not check: unknown which etcd comes with ${step.from} and ${step.to}`;
-  return [finding('warning', reason, 'check the release notes')];
+  return [makeFinding('warning', reason, 'check the release notes')];
 }
 
 const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string): string | null =>
   findRelease(releases, version)?.etcd ?? null;
 
-export const etcdVersionCheck: CheckRule = (input, draft) => {
+export const etcdVersionCheck: UpgradeCheckRule = (input, draft) => {
   const { step } = draft;
   const etcd = step && getBundledEtcdVersion(input.releases, step.to);
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'etcd-version',
       title: 'etcd version',
       passed: etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded',
       isNeeded: step !== null,
-      findings: versionFindings(input, draft),
+      findings: checkEtcdVersionChange(input, draft),
     },
     input,
   );

@@ -1,29 +1,31 @@
 import { parseImage } from '../../image-reference.ts';
-import { type Loaded, lastValue, loading } from '../../loaded.ts';
+import { getLastValue, type Loaded, loadingState } from '../../loaded.ts';
 import {
-  type Answers,
-  forAll,
+  createGroupFinding,
+  createUnreadWarnings,
+  describePendingRead,
   formatNodePlanNames,
   groupNodeReadResults,
-  readingText,
-  unreadFindings,
+  type NodeReadResults,
 } from '../../preflight/answers.ts';
-import { finding } from '../../preflight/finding.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type Finding, getNodeSurvey, type Pull } from '../../preflight/survey.ts';
-import { counted, formatAllCount } from '../../words.ts';
-import { pendingImageFact, staleImageFacts } from '../running-image.ts';
-import { type CheckRule, conclude, getUpgradeTargets } from './check.ts';
+import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
+import { formatAllCount, pluralize } from '../../words.ts';
+import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
+import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
-const what = 'the data that determines the image';
+const imageDataSubjectText = 'the data that determines the image';
 
-const short = (schematic: string | null): string => schematic?.slice(0, 12) ?? 'none';
+const shortenSchematicId = (schematic: string | null): string => schematic?.slice(0, 12) ?? 'none';
 
 function describeImageChanges(choice: ImageChoice): readonly string[] {
   const { schematicBefore, schematicAfter, extensions, extensionsAfter } = choice;
   const changes: string[] = [];
   if (schematicBefore !== schematicAfter && !choice.edits) {
-    changes.push(`its schematic changes: ${short(schematicBefore)} → ${short(schematicAfter)}`);
+    changes.push(
+      `its schematic changes: ${shortenSchematicId(schematicBefore)} → ${shortenSchematicId(schematicAfter)}`,
+    );
   }
   if (extensionsAfter === 'unknown') {
     const known = extensions.length > 0 ? `: ${extensions.join(', ')}` : '';
@@ -34,7 +36,7 @@ function describeImageChanges(choice: ImageChoice): readonly string[] {
 
 /** Checks whether the image comes from a different registry than the configured install image. */
 function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInput): boolean {
-  const configuration = lastValue(getNodeSurvey(survey, address).configuration);
+  const configuration = getLastValue(getNodeSurvey(survey, address).configuration);
   if (configuration === null) return true;
   const [before, after] = [configuration.installImage, choice?.image].map((text) =>
     text ? parseImage(text)?.registry : undefined,
@@ -50,55 +52,57 @@ function listImageNotices(node: NodePlan, input: PlanInput): readonly string[] {
   return isWorthIt ? [...changes, ...node.image.notes] : [];
 }
 
-function refusalFindings({ name, address, image: choice }: NodePlan): readonly Finding[] {
+function findImageBlockers({ name, address, image: choice }: NodePlan): readonly Finding[] {
   if (!choice) return [];
   if (choice.image === null && choice.refusals.length === 0) {
-    return [finding('blocked', `${name}: no image can be determined`, 'give one with --image', { address })];
+    return [makeFinding('blocked', `${name}: no image can be determined`, 'give one with --image', { address })];
   }
   return choice.refusals.map(({ reason, remedy, key }) =>
-    finding('blocked', `${name}: ${reason}`, remedy, { address, key }),
+    makeFinding('blocked', `${name}: ${reason}`, remedy, { address, key }),
   );
 }
 
 /** Identical notices about several nodes are merged into one finding. */
-function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
+function warnImageNotices(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const notices = nodes.map((node) => ({ node, words: listImageNotices(node, input) }));
   const distinct = [...new Set(notices.flatMap(({ words: texts }) => texts))];
   return distinct.flatMap((text) =>
-    forAll(
+    createGroupFinding(
       notices.filter(({ words: texts }) => texts.includes(text)).map(({ node }) => node),
-      (names) => finding('warning', `${names}: ${text}`, null),
+      (names) => makeFinding('warning', `${names}: ${text}`, null),
     ),
   );
 }
 
 /** If the data behind the image choice is stale, an upgrade by somebody else would go unnoticed. */
-function staleFindings({ name, address }: NodePlan, input: PlanInput): readonly Finding[] {
+function warnStaleImageFacts({ name, address }: NodePlan, input: PlanInput): readonly Finding[] {
   const node = input.nodes.find((candidate) => candidate.address === address);
   if (!node) return [];
-  return staleImageFacts(node, getNodeSurvey(input.survey, address)).map(({ name: fact, reason }) =>
-    finding('warning', `could not check again: ${fact} of ${name}: ${reason}`, null, { address }),
+  return listStaleImageFacts(node, getNodeSurvey(input.survey, address)).map(({ name: fact, reason }) =>
+    makeFinding('warning', `could not check again: ${fact} of ${name}: ${reason}`, null, { address }),
   );
 }
 
-const settled: Loaded<null> = { status: 'ok', value: null, at: 0 };
+const loadedPlaceholder: Loaded<null> = { status: 'ok', value: null, at: 0 };
 
 /** Groups the nodes by whether the data behind their image is read, still being read, or unreadable. */
-function imageAnswers(targets: readonly NodePlan[], input: PlanInput): Answers<null> {
+function getImageFactResults(targets: readonly NodePlan[], input: PlanInput): NodeReadResults<null> {
   return groupNodeReadResults(targets, input, (address) => {
     const node = input.nodes.find((candidate) => candidate.address === address);
-    return node && pendingImageFact(node, getNodeSurvey(input.survey, address)) === null ? settled : loading;
+    return node && findPendingImageFact(node, getNodeSurvey(input.survey, address)) === null
+      ? loadedPlaceholder
+      : loadingState;
   });
 }
 
 /** Checks that every node has an image that keeps its extensions and settings. */
-export const imagesCheck: CheckRule = (input, draft) => {
+export const imagesCheck: UpgradeCheckRule = (input, draft) => {
   const targets = getUpgradeTargets(draft).filter(({ image }) => image !== null);
-  const { told: reported, reading, unread } = imageAnswers(targets, input);
+  const { told: reported, reading, unread } = getImageFactResults(targets, input);
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
-  const all = counted(targets.length, 'node');
-  return conclude(
+  const all = pluralize(targets.length, 'node');
+  return buildUpgradeCheck(
     {
       id: 'images',
       title: 'Images',
@@ -107,55 +111,56 @@ export const imagesCheck: CheckRule = (input, draft) => {
         : `${all}: schematic and extensions are kept`,
       isNeeded: targets.length > 0,
       findings: [
-        ...known.flatMap(refusalFindings),
-        ...noticeFindings(known, input),
-        ...known.flatMap((node) => staleFindings(node, input)),
-        ...unreadFindings(what, unread),
+        ...known.flatMap(findImageBlockers),
+        ...warnImageNotices(known, input),
+        ...known.flatMap((node) => warnStaleImageFacts(node, input)),
+        ...createUnreadWarnings(imageDataSubjectText, unread),
       ],
-      reading: readingText(what, reading),
+      reading: describePendingRead(imageDataSubjectText, reading),
     },
     input,
   );
 };
 
 /** Returns null if no pull of the planned image was requested. */
-function getPullState({ address, image }: NodePlan, { survey }: PlanInput): Pull | null {
+function getPullState({ address, image }: NodePlan, { survey }: PlanInput): ImagePullState | null {
   const entry = survey.pulls[address];
   return entry && entry.image === image?.image ? entry.pull : null;
 }
 
-function failedFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
+function blockFailedPulls(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   return nodes.flatMap((node) => {
     const pull = getPullState(node, input);
     if (pull?.state !== 'failed') return [];
     const reason = `${node.name} cannot pull the image: ${pull.message}`;
     const remedy = 'check the version, the schematic and the connection to the registry; then pull it again';
-    return [finding('blocked', reason, remedy, { address: node.address })];
+    return [makeFinding('blocked', reason, remedy, { address: node.address })];
   });
 }
 
-function reading(pulling: readonly NodePlan[], pending: readonly NodePlan[]): string | null {
+function pullProgressText(pulling: readonly NodePlan[], pending: readonly NodePlan[]): string | null {
   if (pulling.length > 0) return `the image: pulling it on ${formatNodePlanNames(pulling)}`;
-  return readingText('the images', pending);
+  return describePendingRead('the images', pending);
 }
 
 /** Checks that the image exists, and that every node has pulled it before the first one goes down. */
-export const imagePulledCheck: CheckRule = (input, draft) => {
+export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
   const upgraded = getUpgradeTargets(draft);
   const targets = upgraded.filter(({ image }) => image?.image);
   const imageless = upgraded.filter(({ image }) => image?.image === null);
   const states = new Map(targets.map((node) => [node, getPullState(node, input)?.state ?? null]));
-  const unasked = targets.filter((node) => states.get(node) === null);
-  const listed = (address: string): Loaded<readonly string[]> => getNodeSurvey(input.survey, address).systemImages;
-  const answers = groupNodeReadResults(unasked, input, listed);
-  const missing = answers.told
+  const unrequested = targets.filter((node) => states.get(node) === null);
+  const getSystemImages = (address: string): Loaded<readonly string[]> =>
+    getNodeSurvey(input.survey, address).systemImages;
+  const results = groupNodeReadResults(unrequested, input, getSystemImages);
+  const missing = results.told
     .filter(({ node, value }) => !value.includes(node.image?.image ?? ''))
     .map(({ node }) => node);
   const all = targets.length === 1 ? 'this node' : formatAllCount(targets.length, 'node');
-  const notes = forAll(missing, (names) =>
-    finding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
+  const notes = createGroupFinding(missing, (names) =>
+    makeFinding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
   );
-  const check = conclude(
+  const check = buildUpgradeCheck(
     {
       id: 'image-pulled',
       title: 'Image pull',
@@ -167,10 +172,10 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
       isNeeded: targets.length > 0,
       // The `images` check explains why these nodes have no image.
       ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
-      findings: [...failedFindings(targets, input), ...unreadFindings('the images', answers.unread)],
-      reading: reading(
+      findings: [...blockFailedPulls(targets, input), ...createUnreadWarnings('the images', results.unread)],
+      reading: pullProgressText(
         targets.filter((node) => states.get(node) === 'pulling'),
-        [...answers.reading, ...imageAnswers(imageless, input).reading],
+        [...results.reading, ...getImageFactResults(imageless, input).reading],
       ),
     },
     input,

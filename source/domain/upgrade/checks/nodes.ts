@@ -1,47 +1,50 @@
 import { getLoadError } from '../../loaded.ts';
 import { type NodeRecord, nodeName } from '../../node.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
-import { finding } from '../../preflight/finding.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
 import { formatAllCount } from '../../words.ts';
-import { pendingImageFact } from '../running-image.ts';
-import { type CheckRule, conclude } from './check.ts';
+import { findPendingImageFact } from '../running-image.ts';
+import { buildUpgradeCheck, type UpgradeCheckRule } from './check.ts';
 
 /** A node that already runs the target version may still run a different image. */
 function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
   const { address, facts } = node;
   if (input.choices.target.image === null) return null;
   const survey = getNodeSurvey(input.survey, address);
-  if (pendingImageFact(node, survey) !== null) return 'reading';
+  if (findPendingImageFact(node, survey) !== null) return 'reading';
   const error = getLoadError(facts.extensions) ?? getLoadError(survey.security);
   const question = `unknown whether ${nodeName(node)} already runs the image`;
   if (error) {
     const remedy = 'exclude the node, or find out why it does not report it';
-    return finding('blocked', `${question}: ${error.message}`, remedy, { address });
+    return makeFinding('blocked', `${question}: ${error.message}`, remedy, { address });
   }
   // Custom images are indistinguishable. If none counted as the target, each node would be upgraded again and again.
   const reason = `${question}; not upgraded, because it runs the same version`;
-  return finding('warning', reason, 'if it needs the image, upgrade it by hand', { address });
+  return makeFinding('warning', reason, 'if it needs the image, upgrade it by hand', { address });
 }
 
-export const nodesCheck: CheckRule = (input, draft) => {
+export const nodesCheck: UpgradeCheckRule = (input, draft) => {
   const { nodes, trouble } = input;
   const id = 'nodes';
   const title = 'Nodes';
   const passed = nodes.length === 1 ? 'the only node responds' : `${formatAllCount(nodes.length, 'node')} respond`;
   if (trouble !== null) {
-    return conclude({ id, title, passed, findings: [finding('blocked', trouble.message, trouble.hint)] }, input);
+    return buildUpgradeCheck(
+      { id, title, passed, findings: [makeFinding('blocked', trouble.message, trouble.hint)] },
+      input,
+    );
   }
   if (nodes.length === 0) {
-    const none = finding('blocked', 'no node is known', 'add the nodes of the cluster');
-    return conclude({ id, title, passed, findings: [none] }, input);
+    const none = makeFinding('blocked', 'no node is known', 'add the nodes of the cluster');
+    return buildUpgradeCheck({ id, title, passed, findings: [none] }, input);
   }
   const parts = new Map(draft.nodes.map(({ address, part }) => [address, part]));
   const checked = nodes.map((record) => ({ record, part: parts.get(record.address) ?? 'not known' }));
   const result = checkNodes(input, checked, upgradePolicy, ({ record, part }) =>
     part === 'not known' ? checkImageKnown(input, record) : null,
   );
-  return conclude({ id, title, passed, ...result }, input);
+  return buildUpgradeCheck({ id, title, passed, ...result }, input);
 };

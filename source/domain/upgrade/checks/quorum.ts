@@ -1,12 +1,19 @@
 import { talosctlLine } from '../../command-line.ts';
 import { findLeaderAddress } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
-import { finding } from '../../preflight/finding.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, getDrainMode, getUpgradeTargets, listDownNodes } from './check.ts';
+import { pluralize } from '../../words.ts';
+import {
+  buildUpgradeCheck,
+  getDrainMode,
+  getUpgradeTargets,
+  listDownNodes,
+  type UpgradeCheckRule,
+  type UpgradePlanDraft,
+} from './check.ts';
 
 /**
  * talosctl 1.13 and newer drains only on request. An older Talos always drains itself, even if no node can take its
@@ -18,40 +25,45 @@ function onlyMemberRemedy(node: NodePlan): string {
 }
 
 /** etcd accepts no writes during an election, so the leader is upgraded last and changes only once. */
-function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
+function checkLeaderIsLast(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
   const controlPlanes = getUpgradeTargets(draft).filter(({ role }) => role === 'controlplane');
   if (controlPlanes.length < 2 || !input.etcd.members) return [];
   const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
   if (leaderAddress === null) {
-    return [finding('warning', 'the etcd leader is unknown, so it may be upgraded before the others', null)];
+    return [makeFinding('warning', 'the etcd leader is unknown, so it may be upgraded before the others', null)];
   }
   const leader = controlPlanes.find(({ address }) => address === leaderAddress);
   if (!leader || leader === controlPlanes.at(-1)) return [];
   const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
   return [
-    finding('warning', `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`, remedy, {
-      address: leader.address,
-    }),
+    makeFinding(
+      'warning',
+      `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`,
+      remedy,
+      {
+        address: leader.address,
+      },
+    ),
   ];
 }
 
-function passedText({ etcd }: PlanInput, draft: Draft): string {
+function quorumPassedText({ etcd }: PlanInput, draft: UpgradePlanDraft): string {
   if (getUpgradeTargets(draft).every(({ role }) => role === 'worker'))
     return 'no control plane to upgrade, so quorum is safe';
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner).length;
-  return `quorum is kept: ${(etcd.healthyVoters ?? voters) - 1} of ${counted(voters, 'member')} stay up while a control plane is down`;
+  return `quorum is kept: ${(etcd.healthyVoters ?? voters) - 1} of ${pluralize(voters, 'member')} stay up while a control plane is down`;
 }
 
-export const quorumCheck: CheckRule = (input, draft) => {
+export const quorumCheck: UpgradeCheckRule = (input, draft) => {
   const { findings, reading } = checkQuorum(input.etcd, listDownNodes(input, draft), upgradePolicy, (node, text) => [
-    finding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node)),
+    makeFinding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node)),
   ]);
-  return conclude(
+  return buildUpgradeCheck(
     {
       id: 'quorum',
       title: 'Quorum',
-      passed: passedText(input, draft),
-      findings: reading === null ? [...findings, ...leaderFindings(input, draft)] : [],
+      passed: quorumPassedText(input, draft),
+      findings: reading === null ? [...findings, ...checkLeaderIsLast(input, draft)] : [],
       reading,
       isNeeded: getUpgradeTargets(draft).length > 0,
     },

@@ -1,12 +1,12 @@
-import { compareMinors, getMinorVersion, minorDistance } from '../../minors.ts';
-import { factsAt, groupNodeReadResults, readingText } from '../../preflight/answers.ts';
-import { finding } from '../../preflight/finding.ts';
+import { compareMinors, getMinorDistance, getMinorVersion } from '../../minors.ts';
+import { createFactsLookup, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { makeFinding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
-import { type CheckRule, conclude, type Draft } from './check.ts';
+import { buildUpgradeCheck, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
@@ -21,20 +21,20 @@ import { otherUpgradeCheck, stagesCheck } from './stages.ts';
 import { storageCheck } from './storage.ts';
 
 /** Talos is only tested between adjacent minors, so excluded nodes must not fall further behind. */
-function leftBehind({ step, nodes }: Draft): readonly Finding[] {
+function warnLaggingExcludedNodes({ step, nodes }: UpgradePlanDraft): readonly Finding[] {
   const minor = step && getMinorVersion(step.to);
   if (!minor) return [];
   return nodes.flatMap(({ part, from, name, address }) => {
     const own = from === null ? null : getMinorVersion(from);
     if (part !== 'left out' || own === null || compareMinors(own, minor) >= 0) return [];
-    if (minorDistance(own, minor) <= 1) return [];
+    if (getMinorDistance(own, minor) <= 1) return [];
     const reason = `${name} is excluded and would lag by more than one minor: ${from} next to ${step.to}`;
-    return [finding('warning', reason, 'include it and upgrade it first', { address })];
+    return [makeFinding('warning', reason, 'include it and upgrade it first', { address })];
   });
 }
 
 /** Describes the position in the path, e.g. "v1.6.4 → v1.6.8: step 1 of 9". */
-function passedText({ path }: Draft): string {
+function pathPassedText({ path }: UpgradePlanDraft): string {
   const [first] = path.steps;
   if (!first) return 'every node is at the target';
   const what = `${first.kind === 'talos' ? '' : 'Kubernetes '}${first.from} → ${first.to}`;
@@ -42,18 +42,21 @@ function passedText({ path }: Draft): string {
   return `${what}: step 1 of ${path.steps.length}`;
 }
 
-const pathCheck: CheckRule = (input, draft) => {
-  const getFacts = factsAt(input);
-  const going = draft.nodes.filter(({ part }) => part !== 'left out');
-  const { reading } = groupNodeReadResults(going, input, (address) => getFacts(address).version);
+const pathCheck: UpgradeCheckRule = (input, draft) => {
+  const getFacts = createFactsLookup(input);
+  const included = draft.nodes.filter(({ part }) => part !== 'left out');
+  const { reading } = groupNodeReadResults(included, input, (address) => getFacts(address).version);
   // While some versions are still being read, the path may still change.
-  const findings = reading.length > 0 ? [] : [...draft.path.problems, ...leftBehind(draft)];
-  const passed = passedText(draft);
-  return conclude({ id: 'path', title: 'Path', passed, findings, reading: readingText('the version', reading) }, input);
+  const findings = reading.length > 0 ? [] : [...draft.path.problems, ...warnLaggingExcludedNodes(draft)];
+  const passed = pathPassedText(draft);
+  return buildUpgradeCheck(
+    { id: 'path', title: 'Path', passed, findings, reading: describePendingRead('the version', reading) },
+    input,
+  );
 };
 
 /** The rules are in the order of `checkIds`. */
-export const rules: readonly CheckRule[] = [
+export const upgradeCheckRules: readonly UpgradeCheckRule[] = [
   nodesCheck,
   pathCheck,
   kubernetesRangeCheck,

@@ -1,17 +1,17 @@
-import { kubernetesName } from '../../preflight/kubernetes-state.ts';
-import { outageFindings, storagePassed } from '../../preflight/storage.ts';
-import { type CheckRule, conclude, getDrainMode, getUpgradeTargets } from './check.ts';
+import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
+import { checkStorageForPlan, storagePassedText } from '../../preflight/storage.ts';
+import { buildUpgradeCheck, getDrainMode, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 /** Checks that the data stays available while each node is down. */
-export const storageCheck: CheckRule = (input, draft) => {
+export const storageCheck: UpgradeCheckRule = (input, draft) => {
   const outages = getUpgradeTargets(draft).map((node) => ({
     address: node.address,
-    kubernetes: kubernetesName(input, node),
+    kubernetes: getKubernetesNodeName(input, node),
     isDrained: getDrainMode(node) !== 'nobody',
   }));
-  const findings = outageFindings(input, outages, false);
-  return conclude(
-    { id: 'storage', title: 'Storage', passed: storagePassed(input), findings, isNeeded: outages.length > 0 },
+  const findings = checkStorageForPlan(input, outages, false);
+  return buildUpgradeCheck(
+    { id: 'storage', title: 'Storage', passed: storagePassedText(input), findings, isNeeded: outages.length > 0 },
     input,
   );
 };

@@ -1,20 +1,26 @@
-import { keepCommand } from '../../../domain/apply/change.ts';
+import { makePermanentCommand } from '../../../domain/apply/change.ts';
 import {
-  type ChangedPods,
-  type Derived,
-  derivedChanges,
-  derivedTypes,
-  podsChangedBy,
+  type DerivedValuesByPath,
+  describeDerivedChanges,
+  listAffectedResourceTypes,
+  listAffectedStaticPods,
+  type StaticPodGroups,
 } from '../../../domain/apply/derived.ts';
-import { type Difference, placeText } from '../../../domain/drift/difference.ts';
-import { lastValue } from '../../../domain/loaded.ts';
-import { commandOn } from '../../../domain/preflight/planned-commands.ts';
+import { type ConfigDifference, formatConfigLocation } from '../../../domain/drift/difference.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { planCommandOnNode } from '../../../domain/preflight/planned-commands.ts';
 import { listHealthProblems } from '../../../domain/run/health.ts';
-import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Observation, PendingConfirmation, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
-import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
-import { othersDown } from '../../../domain/upgrade-k8s/step-blockers.ts';
-import { listed } from '../../../domain/words.ts';
+import { getKubeUpgrade, getTaskAt } from '../../../domain/run/turn.ts';
+import type {
+  ConfigReplacement,
+  PendingConfirmation,
+  RunNodeObservation,
+  RunPlanNode,
+  RunState,
+} from '../../../domain/run/types.ts';
+import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '../../../domain/upgrade-k8s/images.ts';
+import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { formatNameList } from '../../../domain/words.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
@@ -31,7 +37,7 @@ const readMs = 30_000;
 /** A node is read twice before its trial, to find out which values change by themselves. */
 interface Baseline {
   readonly types: readonly string[];
-  readonly derived: readonly [Derived, Derived] | null;
+  readonly derived: readonly [DerivedValuesByPath, DerivedValuesByPath] | null;
   readonly ailments: readonly string[];
 }
 
@@ -41,12 +47,12 @@ export interface ConfigurationChecks {
   /** Runs during the trial, to find out what has changed and whether the node is healthy. */
   readonly beforeKeep: ConfigurationCheck;
   /** Returns the paths that `beforeApply` found to be changed. */
-  readonly changedPaths: (node: RunNode) => readonly string[];
+  readonly changedPaths: (node: RunPlanNode) => readonly string[];
 }
 
 export type ConfigurationCheck = (
   state: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   report: StatusReporter,
   signal: AbortSignal,
 ) => Promise<CheckResult>;
@@ -66,8 +72,8 @@ export function createConfigurationChecks(
   /** Runs the extra checks that are needed before an image or a static pod changes. */
   async function checkPods(
     upgrade: KubernetesUpgrade | undefined,
-    pods: ChangedPods,
-    node: RunNode,
+    pods: StaticPodGroups,
+    node: RunPlanNode,
     report: StatusReporter,
     signal: AbortSignal,
   ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly string[] }> {
@@ -78,20 +84,20 @@ export function createConfigurationChecks(
     if (upgrade)
       return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, report, signal), warnings: [] };
     // This is only a warning, because the other nodes may need the same change.
-    const down = othersDown(all, node);
-    const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
+    const down = listOtherDownApiServers(all, node);
+    const restart = `this may restart the API server of ${node.name} while the one on ${formatNameList(down)} is not serving`;
     return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
   }
 
   /** The node validates in one mode only, because any other mode would end somebody else's trial. */
-  function validateOnNode({ address }: RunNode, via: RequestOptions): Promise<string | null> {
+  function validateOnNode({ address }: RunPlanNode, via: RequestOptions): Promise<string | null> {
     return client.checkConfiguration(address, configurations.textFor(address) ?? '', via);
   }
 
   return {
     changedPaths: ({ address }) => places.get(address) ?? [],
     async beforeApply(state, node, report, signal) {
-      const task = taskAt(state.plan, state.at);
+      const task = getTaskAt(state.plan, state.at);
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
       report('generating the new configuration');
       const made = await configurations.prepare(task, node.address, signal);
@@ -99,8 +105,8 @@ export function createConfigurationChecks(
       const result = await check(options, state, node, 'apply', report, signal);
       if (result.blocked.length > 0 || !result.found) return result;
       const { change } = made.standing;
-      places.set(node.address, change.differences.map(placeText));
-      const pods = task.upgrade ? [] : podsChangedBy(change, node.role);
+      places.set(node.address, change.differences.map(formatConfigLocation));
+      const pods = task.upgrade ? [] : listAffectedStaticPods(change, node.role);
       const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
       if (blocked.length > 0) return { ...result, blocked };
       report(`${node.name} is validating its new configuration`);
@@ -109,7 +115,7 @@ export function createConfigurationChecks(
       const types = typesFor(options, node, change.withMoves ?? change.differences);
       const first = await readDerived(options, types, node, via);
       const refusal = await validateOnNode(node, via);
-      if (refusal !== null) return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
+      if (refusal !== null) return { ...result, blocked: [withUpgradeRemedy(`${node.name} refuses it: ${refusal}`)] };
       const problems = findNodeProblems(state, node, await observe(options, state, node, signal));
       const last = await readDerived(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], ailments: problems });
@@ -125,7 +131,7 @@ export function createConfigurationChecks(
       const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);
       const input = inputNow(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
-      const command = record ? commandOn(input, record, keepCommand) : null;
+      const command = record ? planCommandOnNode(input, record, makePermanentCommand) : null;
       if (!command) return blockedBy(`no endpoint reaches ${node.name}`);
       const via = { endpoint: command.endpoint, timeoutMs: readMs, signal };
       const baseline = baselines.get(node.address);
@@ -133,7 +139,7 @@ export function createConfigurationChecks(
       const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
       const worse = [...new Set([...problems, ...(observation.lacks ?? [])])];
       // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
-      const isUserAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
+      const isUserAsked = getKubeUpgrade(getTaskAt(state.plan, state.at)) === null;
       if (!isUserAsked && worse.length > 0) return blockedBy(worse.join('; '));
       return {
         blocked: [],
@@ -150,7 +156,11 @@ export function createConfigurationChecks(
   };
 }
 
-function findNodeProblems({ nodes, at }: RunState, { role }: RunNode, observation: Observation): readonly string[] {
+function findNodeProblems(
+  { nodes, at }: RunState,
+  { role }: RunPlanNode,
+  observation: RunNodeObservation,
+): readonly string[] {
   return listHealthProblems(
     nodes[at]?.before ?? { cordoned: observation.cordoned },
     { isMember: role === 'controlplane' },
@@ -165,27 +175,27 @@ function explainNotReady(made: NotReady): string {
   return remedy === null ? made.reason : `${made.reason}: ${remedy}`;
 }
 
-const withPods = (replacement: Replacement, pods: ChangedPods): Replacement =>
+const withPods = (replacement: ConfigReplacement, pods: StaticPodGroups): ConfigReplacement =>
   pods.length > 0 ? { ...replacement, pods } : replacement;
 
 /** Adds the new configuration to the details that the user confirms. */
 function withConfiguration(
   found: PendingConfirmation,
-  configuration: Replacement,
+  configuration: ConfigReplacement,
   upgrade?: KubernetesUpgrade,
 ): PendingConfirmation {
-  const evicted = isDrainedFor(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
+  const evicted = shouldDrainForStep(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
 }
 
 function typesFor(
   { cluster }: HandlerOptions,
-  { address }: RunNode,
-  differences: readonly Difference[],
+  { address }: RunPlanNode,
+  differences: readonly ConfigDifference[],
 ): readonly string[] {
   const node = cluster.getState().nodes.byId[address];
-  const version = node ? lastValue(node.facts.version) : null;
-  return derivedTypes(differences, version?.talosVersion ?? null);
+  const version = node ? getLastValue(node.facts.version) : null;
+  return listAffectedResourceTypes(differences, version?.talosVersion ?? null);
 }
 
 /** `changes` is null if the states could not be compared. */
@@ -198,9 +208,9 @@ function describeEffects(changes: readonly string[] | null): readonly string[] {
 async function readDerived(
   { client }: HandlerOptions,
   types: readonly string[],
-  { address }: RunNode,
+  { address }: RunPlanNode,
   via: RequestOptions,
-): Promise<Derived | null> {
+): Promise<DerivedValuesByPath | null> {
   const found = await client.readDerived(types, address, via);
   return 'problem' in found ? null : found;
 }
@@ -209,10 +219,10 @@ async function readDerived(
 async function changesSince(
   options: HandlerOptions,
   baseline: Baseline | undefined,
-  node: RunNode,
+  node: RunPlanNode,
   via: RequestOptions,
 ): Promise<readonly string[] | null> {
   if (!baseline?.derived) return null;
   const now = await readDerived(options, baseline.types, node, via);
-  return now && derivedChanges(baseline.derived, now);
+  return now && describeDerivedChanges(baseline.derived, now);
 }

@@ -1,11 +1,11 @@
-import { lastValue } from '../../../domain/loaded.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
-import { getNodeSurvey, type Survey } from '../../../domain/preflight/survey.ts';
-import { isListNeeded } from '../../../domain/run/etcd.ts';
-import { actions } from '../../../domain/run/kinds.ts';
-import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
-import { recheck } from '../../../domain/run/recheck.ts';
-import type { Action, RunNode, RunState } from '../../../domain/run/types.ts';
+import { getNodeSurvey, type PlanSurvey } from '../../../domain/preflight/survey.ts';
+import { isMemberListRequired } from '../../../domain/run/etcd.ts';
+import { infoByAction } from '../../../domain/run/kinds.ts';
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { recheckStep } from '../../../domain/run/recheck.ts';
+import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { aimCommand, findMachine } from '../../find-machine.ts';
 import { within } from '../../pause.ts';
 import { findStaleEtcdListBlocker, readLive } from '../../preflight/read-live.ts';
@@ -20,17 +20,17 @@ const bootIdMs = 30_000;
 export const blockedBy = (reason: string): CheckResult => ({ blocked: [reason], found: null, checks: [] });
 
 /** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
-function isImageWanted({ surveyStore }: HandlerOptions, { address, image }: RunNode): boolean {
+function isImageWanted({ surveyStore }: HandlerOptions, { address, image }: RunPlanNode): boolean {
   const survey = surveyStore.getState();
   const entry = survey.pulls[address];
   if (entry?.image === image && entry.pull.state !== 'pulled') return true;
-  const images = lastValue(getNodeSurvey(survey, address).systemImages);
+  const images = getLastValue(getNodeSurvey(survey, address).systemImages);
   return images !== null && image !== null && !images.includes(image);
 }
 
 async function readBootId(
   { feed, client }: HandlerOptions,
-  { address }: RunNode,
+  { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
   const result = await within(bootIdMs, signal, () => feed.ask(address, client.readBootId));
@@ -42,7 +42,7 @@ async function readBootId(
 /** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
 async function readDefaultVersion(
   { feed, client, surveyStore, now }: HandlerOptions,
-  { address }: RunNode,
+  { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<void> {
   const result = await within(bootIdMs, signal, () =>
@@ -59,8 +59,8 @@ const maxReadAttempts = 3;
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readFor(
   options: HandlerOptions,
-  node: RunNode,
-  action: Action,
+  node: RunPlanNode,
+  action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
@@ -73,12 +73,13 @@ async function readFor(
   if (unread !== null) return unread;
   if (action !== 'upgrade') {
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
-    const ofPods = actions[action].takesDown ? (['kubernetes'] as const) : [];
+    const ofPods = infoByAction[action].takesDown ? (['kubernetes'] as const) : [];
     await refreshSurvey(options, [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))], signal);
   }
   if (action === 'rollback') {
     // The configuration is needed to check that the previous Talos version supports all of it.
-    const isRead = (survey: Survey): boolean => getNodeSurvey(survey, node.address).configuration.status !== 'loading';
+    const isRead = (survey: PlanSurvey): boolean =>
+      getNodeSurvey(survey, node.address).configuration.status !== 'loading';
     return awaitKubernetes(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
@@ -97,8 +98,8 @@ async function readFor(
 export async function check(
   options: HandlerOptions,
   given: RunState,
-  planned: RunNode,
-  action: Action,
+  planned: RunPlanNode,
+  action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<CheckResult> {
@@ -106,15 +107,15 @@ export async function check(
   if (unread !== null) return blockedBy(unread);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
-  const [state, node] = [runNow(given, known), nodeNow(planned, known)];
+  const [state, node] = [withCurrentAddresses(given, known), withCurrentAddress(planned, known)];
   const [boot] = await Promise.all([
     readBootId(options, node, signal),
-    actions[action].takesDown ? readDefaultVersion(options, node, signal) : null,
+    infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,
   ]);
   const input = inputNow(options, state.plan.choices);
   const unlisted = findStaleEtcdListBlocker(options);
-  const rechecked = recheck(state, action, input, 'id' in boot ? boot.id : null);
-  const isBlocking = unlisted !== null && isListNeeded(state, node, input.etcd);
+  const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
+  const isBlocking = unlisted !== null && isMemberListRequired(state, node, input.etcd);
   const blocked = isBlocking ? [...rechecked.blocked, unlisted] : rechecked.blocked;
   const warnings = [
     ...(unlisted !== null && !isBlocking ? [unlisted] : []),
@@ -128,7 +129,7 @@ export async function check(
 /** Returns the result with a command that can reach only this machine. */
 export async function aimed(
   options: HandlerOptions,
-  node: RunNode,
+  node: RunPlanNode,
   result: CheckResult,
   signal: AbortSignal,
 ): Promise<CheckResult> {
@@ -143,7 +144,7 @@ export async function aimed(
 
 export async function findMachineMismatch(
   options: HandlerOptions,
-  node: RunNode,
+  node: RunPlanNode,
   command: PlannedCommand,
   signal: AbortSignal,
 ): Promise<string | null> {

@@ -1,9 +1,9 @@
 import { kubectlLine } from '../../../domain/command-line.ts';
-import { cordonPatch } from '../../../domain/kubernetes-nodes.ts';
-import { lastValue } from '../../../domain/loaded.ts';
+import { buildCordonPatch } from '../../../domain/kubernetes-nodes.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
 import { nodeName } from '../../../domain/node.ts';
 import type { CordonedNode } from '../../../domain/run/left-running.ts';
-import type { RunNode } from '../../../domain/run/types.ts';
+import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { AppError } from '../../../text/errors.ts';
 import { inGroups } from '../../batches.ts';
 import { whenIs, within } from '../../pause.ts';
@@ -15,16 +15,16 @@ import { notWanted } from './read.ts';
 const apiMs = 20_000;
 const programMs = 30_000;
 
-export function nameInKubernetes({ cluster, surveyStore }: HandlerOptions, { address }: RunNode): string | null {
+export function nameInKubernetes({ cluster, surveyStore }: HandlerOptions, { address }: RunPlanNode): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
-  const own = lastValue(record.facts.kubernetes)?.name;
-  const report = lastValue(surveyStore.getState().cluster.kubernetes);
+  const own = getLastValue(record.facts.kubernetes)?.name;
+  const report = getLastValue(surveyStore.getState().cluster.kubernetes);
   return own ?? report?.nodes.find(({ name }) => name === nodeName(record))?.name ?? null;
 }
 
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */
-function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunNode): readonly string[] {
+function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunPlanNode): readonly string[] {
   const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
   return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
 }
@@ -44,14 +44,14 @@ async function whenProgramIsKnown(
 async function change(
   options: HandlerOptions,
   name: string,
-  node: RunNode,
+  node: RunPlanNode,
   cordoned: boolean,
   signal: AbortSignal,
 ): Promise<void> {
   const kubeconfig = await options.survey.readKubeconfig(listKubeconfigSources(options, node), signal);
   if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
   const path = `/api/v1/nodes/${name}`;
-  const what = ['PATCH', path, JSON.stringify(cordonPatch(cordoned))];
+  const what = ['PATCH', path, JSON.stringify(buildCordonPatch(cordoned))];
   const entry = { node: node.address, what };
   options.note({ ...entry, outcome: 'begun' });
   const failure = await options
@@ -73,7 +73,7 @@ function requireAppError(error: unknown): AppError {
 /** Returns null on success, or an error message that includes the equivalent kubectl command. */
 export async function setCordon(
   options: HandlerOptions,
-  node: RunNode,
+  node: RunPlanNode,
   cordoned: boolean,
   signal: AbortSignal,
 ): Promise<string | null> {
@@ -119,7 +119,7 @@ export async function listCordons(
     }),
   );
   return selectNodes(cluster.getState().nodes).flatMap(({ address, facts }) => {
-    const kubernetes = lastValue(facts.kubernetes);
+    const kubernetes = getLastValue(facts.kubernetes);
     return kubernetes?.cordoned ? [{ address, name: kubernetes.name }] : [];
   });
 }

@@ -1,12 +1,12 @@
 import path from 'node:path';
-import { lastValue } from '../../../domain/loaded.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/node-facts.ts';
-import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
-import { storageIn } from '../../../domain/run/storage-wait.ts';
+import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
 import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/trial.ts';
-import type { Action, RunNode, RunPlan, RunState } from '../../../domain/run/types.ts';
-import { manifestsLeft } from '../../../domain/upgrade-k8s/manifests.ts';
+import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
 import { inGroups } from '../../batches.ts';
 import { selectNodes } from '../../selectors.ts';
@@ -39,7 +39,7 @@ async function installImages(
 ): Promise<Readonly<Record<string, InstallImage | null>>> {
   const { byId } = cluster.getState().nodes;
   const known = selectNodes(cluster.getState().nodes);
-  const planned = new Map(nodes.map((node) => [nodeNow(node, known).address, node.address]));
+  const planned = new Map(nodes.map((node) => [withCurrentAddress(node, known).address, node.address]));
   const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
   const images: Record<string, InstallImage | null> = {};
   for (const group of inGroups(addresses, nodesPerCall)) {
@@ -56,11 +56,11 @@ async function installImages(
 
 async function collectSupport(
   { client, feed, surveyStore, supportFolder, now }: HandlerOptions,
-  { address, name }: RunNode,
+  { address, name }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<string> {
   const [program] = surveyStore.getState().cluster.programs;
-  const isPlain = encryptsBundles(program ? lastValue(program.version) : null);
+  const isPlain = encryptsBundles(program ? getLastValue(program.version) : null);
   const file = path.join(supportFolder, bundleName(name, now(), false));
   const job = { address, file, isPlain, signal, notify: () => {} };
   const collected = await collectBundle({ client, channel: feed }, job);
@@ -79,7 +79,7 @@ export function createEffectHandlers(
   const watch = createPodWatch(options, planes);
   const { beforeApply, beforeKeep, changedPaths: changedPlaces } = createConfigurationChecks(options, planes, watch);
   /** These actions have their own checks, because they do not take a node down. */
-  const ownChecks: { readonly [Name in Action]?: ConfigurationCheck } = {
+  const ownChecks: { readonly [Name in RunAction]?: ConfigurationCheck } = {
     apply: beforeApply,
     keep: beforeKeep,
   };
@@ -88,10 +88,10 @@ export function createEffectHandlers(
   const { completeCheck, ...judge } = createClusterJudge(options, planes, workloads);
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
-  const now = (run: RunState): RunState => runNow(run, nodes());
-  const at = (node: RunNode): RunNode => nodeNow(node, nodes());
+  const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
+  const at = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, nodes());
   /** Reads from the command's target, because the address in the plan may lead to another machine by now. */
-  async function digestsNow({ nodes: own, at: index, step }: RunState, node: RunNode, signal: AbortSignal) {
+  async function digestsNow({ nodes: own, at: index, step }: RunState, node: RunPlanNode, signal: AbortSignal) {
     const replacement = own[index]?.before?.configuration;
     if (!replacement) return null;
     const { address } = at(node);
@@ -127,7 +127,7 @@ export function createEffectHandlers(
     drain: (run, node, ...rest) => drain(options, run, at(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, at(node), ...rest),
     gate: (...rest) => gate(options, ...rest),
-    hasStorage: () => storageIn(options.surveyStore.getState()).length > 0,
+    hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,
     async readStorage(node, signal) {
       const readings = await readKubernetes(options.readStorage, signal);
       return 'problem' in readings ? readings : { readings, node: nameInKubernetes(options, at(node)) ?? node.name };
@@ -140,7 +140,7 @@ export function createEffectHandlers(
         ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
         ...{ signal, now: options.now },
       });
-      return manifestsLeft(older, nodes().map(getKubernetesVersion));
+      return manifestsReminderLines(older, nodes().map(getKubernetesVersion));
     },
     watchCluster: (current, ...rest) => watchCluster(options, () => now(current()), ...rest),
   };

@@ -1,9 +1,9 @@
-import { durationText } from '../../../domain/duration.ts';
-import { lastValue } from '../../../domain/loaded.ts';
-import { drainWaits, releasedPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
+import { formatDuration } from '../../../domain/duration.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
-import { getCurrentStep, isDrainedNow } from '../../../domain/run/turn.ts';
-import type { RunNode, RunState } from '../../../domain/run/types.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/turn.ts';
+import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { formatShortList } from '../../../domain/words.ts';
 import { explainError } from '../../../text/file-words.ts';
 import { emptyNode } from '../../actions/node-objects.ts';
@@ -19,7 +19,7 @@ const maxListedNames = 3;
 
 interface Job extends DrainProgress {
   readonly options: HandlerOptions;
-  readonly node: RunNode;
+  readonly node: RunPlanNode;
   /** This is the node's name in Kubernetes. */
   readonly name: string;
   readonly signal: AbortSignal;
@@ -56,7 +56,7 @@ async function waitFor(
     if (left.length === 0 || signal.aborted) return;
     const names = formatShortList(left, maxListedNames);
     if (options.now() >= until) {
-      return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${names}`);
+      return proceedDespite(job, `gave up waiting for ${goal} after ${formatDuration(waitMs)}: ${names}`);
     }
     notify(`waiting for ${goal}: ${names}`, until);
     await pause(actionLimits.evict, signal);
@@ -79,13 +79,13 @@ const awaitVolumes = (job: Job): Promise<void> =>
 /** Returns the reason that pods remain, or null if all were evicted. */
 async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
   const { options, node, name, notify, signal } = job;
-  const report = lastValue(options.surveyStore.getState().cluster.kubernetes);
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   const limits = { ...actionLimits, command: { ...actionLimits.command, drain: seconds * 1000 } };
   const target = {
     name,
     address: node.address,
     keepsUnmanaged,
-    released: report ? releasedPods(report, name) : [],
+    released: report ? listOperatorHeldPods(report, name) : [],
   };
   const end = await emptyNode({ ...options, limits }, target, notify, signal);
   return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
@@ -94,16 +94,16 @@ async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Pro
 export async function drain(
   options: HandlerOptions,
   state: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   progress: DrainProgress,
   signal: AbortSignal,
 ): Promise<string | null> {
   const isDrainedFirst = getCurrentStep(state)?.own.before?.isDrainedFirst === true;
-  if (!isDrainedFirst && !isDrainedNow(state)) return null;
+  if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
   const job = { ...progress, options, node, name: nameInKubernetes(options, node) ?? node.name, signal };
   const isByTalos = state.step !== null && isDrainedByTalos(state.step);
-  const report = lastValue(options.surveyStore.getState().cluster.kubernetes);
-  const hasStorage = isDrainedFirst && drainWaits(report, job.name).length > 0;
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
+  const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
     await awaitBackups(job);
     const reason = await progress.blocker();

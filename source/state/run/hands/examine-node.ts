@@ -1,7 +1,7 @@
-import { namesDisks } from '../../../domain/doctor/kernel-disks.ts';
+import { hasKernelDiskErrors } from '../../../domain/doctor/kernel-disks.ts';
 import type { DiagnosedNode } from '../../../domain/doctor/patient.ts';
-import { lastValue } from '../../../domain/loaded.ts';
-import { diskDetailParts, faultParts } from '../../../domain/run/faults.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { diskDetailParts, faultCheckParts } from '../../../domain/run/faults.ts';
 import type { PartName } from '../../../talosctl/tabs/parts.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
@@ -24,8 +24,8 @@ export async function examineNode(
       { client, readFromNodes: feed.readFromNodes, signal, now },
       before,
     );
-  const first = await read(faultParts);
-  const hasDiskErrors = namesDisks(lastValue(createDetailsLookup(first.get(address))('kernelLog')) ?? []);
+  const first = await read(faultCheckParts);
+  const hasDiskErrors = hasKernelDiskErrors(getLastValue(createDetailsLookup(first.get(address))('kernelLog')) ?? []);
   const all = hasDiskErrors ? await read(diskDetailParts, first) : first;
   return {
     node,

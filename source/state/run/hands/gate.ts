@@ -1,4 +1,4 @@
-import type { RunNode, RunPlan } from '../../../domain/run/types.ts';
+import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
@@ -48,7 +48,7 @@ async function soak({ soak: seconds }: RunPlan, { now }: HandlerOptions, report:
 async function tryUntilPassed(
   options: HandlerOptions,
   command: readonly string[],
-  { next, tries }: { readonly next: RunNode; readonly tries: number },
+  { next, tries }: { readonly next: RunPlanNode; readonly tries: number },
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
@@ -75,7 +75,7 @@ async function tryUntilPassed(
 export async function gate(
   options: HandlerOptions,
   plan: RunPlan,
-  next: RunNode,
+  next: RunPlanNode,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {

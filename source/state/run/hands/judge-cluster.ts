@@ -1,13 +1,13 @@
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
-import { findApiServerBlocker, stopsApiServerNow } from '../../../domain/run/etcd.ts';
-import { newProblems } from '../../../domain/run/final-check.ts';
-import { actions, staysAway } from '../../../domain/run/kinds.ts';
-import { overridesIn } from '../../../domain/run/overrides.ts';
-import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
-import { areOverridesOver } from '../../../domain/run/recheck.ts';
-import { onlyCopiesOn, storageIn } from '../../../domain/run/storage-wait.ts';
-import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { PendingConfirmation, RunNode, RunState } from '../../../domain/run/types.ts';
+import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
+import { describeNewProblems } from '../../../domain/run/final-check.ts';
+import { infoByAction, isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { getActiveOverrides } from '../../../domain/run/overrides.ts';
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { flagObsoleteOverrides } from '../../../domain/run/recheck.ts';
+import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/run/storage-wait.ts';
+import { getKubeUpgrade, getTaskAt } from '../../../domain/run/turn.ts';
+import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { pause } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
@@ -28,7 +28,7 @@ interface ClusterJudge extends Pick<EffectHandlers, 'findRestartBlocker' | 'find
   /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
   readonly completeCheck: (
     run: RunState,
-    planned: RunNode,
+    planned: RunPlanNode,
     result: CheckResult,
     signal: AbortSignal,
   ) => Promise<CheckResult>;
@@ -40,13 +40,13 @@ export function createClusterJudge(
   workloads: WorkloadWatch,
 ): ClusterJudge {
   const { cluster, surveyStore } = options;
-  const now = (run: RunState): RunState => runNow(run, selectNodes(cluster.getState().nodes));
-  const at = (node: RunNode): RunNode => nodeNow(node, selectNodes(cluster.getState().nodes));
+  const now = (run: RunState): RunState => withCurrentAddresses(run, selectNodes(cluster.getState().nodes));
+  const at = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, selectNodes(cluster.getState().nodes));
 
   /** Regressions never prevent a failed upgrade from being finished or rolled back. */
   async function findRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
     const isRepair = run.plan.task.kind === 'upgrade' && run.action !== 'upgrade';
-    return isRepair || !actions[run.action].takesDown ? [] : workloads.regressions(now(run), signal);
+    return isRepair || !infoByAction[run.action].takesDown ? [] : workloads.regressions(now(run), signal);
   }
 
   async function lastingRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
@@ -58,21 +58,21 @@ export function createClusterJudge(
     }
   }
 
-  function withStorage(run: RunState, node: RunNode, found: PendingConfirmation): PendingConfirmation {
+  function withStorage(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
     const survey = surveyStore.getState();
     const { kubernetes } = survey.cluster;
     const name = nameInKubernetes(options, node);
     const report = kubernetes.status === 'ok' ? kubernetes.value : null;
     const drained = withDrainFirst(run, run.action, found, report, name);
-    const onlyCopies = onlyCopiesOn({ readings: storageIn(survey), node: name ?? node.name });
+    const onlyCopies = listSoleCopiesOnNode({ readings: getFreshStorageReadings(survey), node: name ?? node.name });
     return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
   }
 
   function withEndedOverrides(run: RunState, result: CheckResult): CheckResult {
     // If no checks ran, nothing was read that could show that an override has ended.
     if (result.checks.length === 0) return result;
-    const isOver = areOverridesOver(now(run), inputNow(options, run.plan.choices));
-    const endedOverrides = overridesIn(run.plan).filter((_, index) => isOver[index]);
+    const isOver = flagObsoleteOverrides(now(run), inputNow(options, run.plan.choices));
+    const endedOverrides = getActiveOverrides(run.plan).filter((_, index) => isOver[index]);
     return endedOverrides.length === 0 ? result : { ...result, endedOverrides };
   }
 
@@ -82,17 +82,17 @@ export function createClusterJudge(
       const [result, node] = [withEndedOverrides(run, given), at(planned)];
       if (!result.found) return result;
       const found = withStorage(run, node, result.found);
-      if (!actions[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
+      if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
       const blocked = await lastingRegressions(run, signal);
-      if (blocked.length > 0 || staysAway(taskAt(run.plan, run.at))) return { ...result, found, blocked };
+      if (blocked.length > 0 || isDownAfterTask(getTaskAt(run.plan, run.at))) return { ...result, found, blocked };
       return { ...result, found: await workloads.note(run, node, found, signal) };
     },
     async findRestartBlocker(run, node, action, signal) {
-      const upgrade = upgradeIn(taskAt(run.plan, run.at));
+      const upgrade = getKubeUpgrade(getTaskAt(run.plan, run.at));
       if (upgrade && action === 'apply' && node.role !== 'worker') {
         return findApiRestartBlocker(upgrade, await planes.readAll(signal), at(node));
       }
-      if (!stopsApiServerNow(run, node)) return null;
+      if (!isStepStoppingApiServer(run, node)) return null;
       const servers = await planes.readServers(signal);
       return findApiServerBlocker(now(run), at(node), selectEtcd(cluster.getState()), servers);
     },
@@ -103,7 +103,7 @@ export function createClusterJudge(
         refreshSurvey(options, ['apiServers'], signal),
       ]);
       if (unread !== null) return [unread];
-      return [...newProblems(now(run), inputNow(options, run.plan.choices)), ...regressions];
+      return [...describeNewProblems(now(run), inputNow(options, run.plan.choices)), ...regressions];
     },
   };
 }

@@ -1,9 +1,9 @@
 import { toCanonicalHost } from '../../../domain/address.ts';
 import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domain/etcd.ts';
 import type { Failure } from '../../../domain/failure.ts';
-import { type EtcdStatus, type NodeRecord, roleOfNode } from '../../../domain/node.ts';
-import { findQuorumBlocker, isListNeeded } from '../../../domain/run/etcd.ts';
-import type { Before, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
+import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etcd.ts';
+import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { answering } from '../../retries.ts';
@@ -68,7 +68,7 @@ async function readMemberStatus(
 export async function checkQuorumWithoutNode(
   options: HandlerOptions,
   state: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   signal: AbortSignal,
 ): Promise<QuorumCheckResult> {
   const { cluster, feed } = options;
@@ -76,7 +76,7 @@ export async function checkQuorumWithoutNode(
   const { members } = before.etcd;
   // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
   const isAlone = members?.length === 1 && members[0]?.address === node.address;
-  if (isAlone || !isListNeeded(state, node, before.etcd)) return { blocker: null, hasResponse: true };
+  if (isAlone || !isMemberListRequired(state, node, before.etcd)) return { blocker: null, hasResponse: true };
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
@@ -92,7 +92,7 @@ export async function checkQuorumWithoutNode(
   };
 }
 
-type Member = Observation['member'];
+type Member = RunNodeObservation['member'];
 
 interface EtcdReadings {
   readonly statuses: readonly Reading<EtcdStatus>[];
@@ -124,7 +124,7 @@ function getMemberCondition(nodes: readonly NodeRecord[], address: string, list:
 
 function otherControlPlanes({ cluster }: HandlerOptions, address: string): readonly string[] {
   return selectNodes(cluster.getState().nodes)
-    .filter((node) => node.address !== address && roleOfNode(node) === 'controlplane')
+    .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
     .filter(({ contact }) => contact.state === 'answering')
     .map((node) => node.address);
 }
@@ -135,8 +135,8 @@ function otherControlPlanes({ cluster }: HandlerOptions, address: string): reado
  */
 export async function checkMemberRemoved(
   options: HandlerOptions,
-  { address }: RunNode,
-  before: Before | null,
+  { address }: RunPlanNode,
+  before: NodeBeforeStep | null,
   via: RequestOptions,
 ): Promise<Extract<Member, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;

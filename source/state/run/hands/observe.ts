@@ -1,11 +1,11 @@
 import { toCanonicalHost } from '../../../domain/address.ts';
-import { type FactName, type FactValues, type MachineStatus, roleOfNode } from '../../../domain/node.ts';
-import { endpointFor } from '../../../domain/preflight/endpoint.ts';
+import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/node.ts';
+import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
-import { staysAway } from '../../../domain/run/kinds.ts';
-import { taskAt } from '../../../domain/run/turn.ts';
-import type { Before, Observation, RunNode, RunState, RunTask } from '../../../domain/run/types.ts';
+import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { getTaskAt } from '../../../domain/run/turn.ts';
+import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState, RunTask } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
 import type { HandlerOptions } from '../hands.ts';
@@ -28,14 +28,14 @@ interface Answered {
  */
 async function readStatusViaAnyEndpoint(
   { client }: HandlerOptions,
-  { address }: RunNode,
+  { address }: RunPlanNode,
   input: PlanInput,
   signal: AbortSignal,
 ): Promise<Answered | null> {
   let { endpoints } = input;
   let unsure: Answered | null = null;
   for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
-    const { endpoint } = endpointFor(address, { ...input, endpoints });
+    const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
     if (endpoint === null) return unsure;
     const via = { endpoint, timeoutMs: callMs, signal };
     const reading = await client.readFact('machineStatus', [address], via);
@@ -47,30 +47,33 @@ async function readStatusViaAnyEndpoint(
   return unsure;
 }
 
-const getProxyEndpoint = ({ address }: RunNode, { endpoint }: RequestOptions): Pick<Observation, 'through'> =>
+const getProxyEndpoint = (
+  { address }: RunPlanNode,
+  { endpoint }: RequestOptions,
+): Pick<RunNodeObservation, 'through'> =>
   toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 
 /** The digests are read only if the step applies a configuration. */
 const readConfigDigests = async (
   { configurations }: HandlerOptions,
-  before: Before | null,
+  before: NodeBeforeStep | null,
   address: string,
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
 /** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
-const isBackUnchanged = ({ kind }: RunTask, before: Before | null, observation: Observation): boolean =>
+const isBackUnchanged = ({ kind }: RunTask, before: NodeBeforeStep | null, observation: RunNodeObservation): boolean =>
   (kind === 'upgrade' || kind === 'rollback') &&
   before?.version === observation.version &&
   hasRebooted(before, observation) === true;
 
 /** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
 async function withDefault(
-  observation: Observation,
+  observation: RunNodeObservation,
   task: RunTask,
-  before: Before | null,
+  before: NodeBeforeStep | null,
   read: () => Promise<string | null | undefined>,
-): Promise<Observation> {
+): Promise<RunNodeObservation> {
   const defaultVersion = isBackUnchanged(task, before, observation) ? await read() : null;
   return defaultVersion ? { ...observation, defaultVersion } : observation;
 }
@@ -82,14 +85,14 @@ async function withDefault(
 export async function observe(
   options: HandlerOptions,
   { plan, nodes, at }: RunState,
-  node: RunNode,
+  node: RunPlanNode,
   signal: AbortSignal,
-): Promise<Observation> {
+): Promise<RunNodeObservation> {
   const { client, feed, cluster } = options;
   const { address } = node;
   const before = nodes[at]?.before ?? null;
   const record = cluster.getState().nodes.byId[address];
-  const isMember = (node.role ?? (record ? roleOfNode(record) : null)) !== 'worker';
+  const isMember = (node.role ?? (record ? getNodeRole(record) : null)) !== 'worker';
   const silent = buildObservation({ member: isMember ? 'not known' : null });
   const first = await readStatusViaAnyEndpoint(options, node, inputNow(options, plan.choices), signal);
   const error = first?.reading.errors.get(address);
@@ -97,7 +100,7 @@ export async function observe(
   const { via } = first;
   if (error && (isSilence(error) || error.kind === 'certificate')) {
     // For a wiped machine, the other control planes report whether its etcd member has left.
-    const isAwayForGood = staysAway(taskAt(plan, at));
+    const isAwayForGood = isDownAfterTask(getTaskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
     if (!isMember || !isAwayForGood) return { ...silent, ...getProxyEndpoint(node, via) };
     return buildObservation({ member: await checkMemberRemoved(options, node, before, via) });
@@ -128,7 +131,7 @@ export async function observe(
     member,
     configuration,
   });
-  return withDefault(observation, taskAt(plan, at), before, async () =>
+  return withDefault(observation, getTaskAt(plan, at), before, async () =>
     (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
   );
 }

@@ -1,8 +1,8 @@
 import { rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { RunSnapshot } from '../../../domain/run/types.ts';
-import { readSnapshotName } from '../../../domain/snapshot-names.ts';
-import { type DatedSnapshot, outdated } from '../../../domain/snapshot-order.ts';
+import { parseSnapshotName } from '../../../domain/snapshot-names.ts';
+import { type DatedSnapshot, findOutdatedSnapshots } from '../../../domain/snapshot-order.ts';
 import { readSnapshotRevision } from '../../etcd-database.ts';
 
 /** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */
@@ -19,7 +19,7 @@ export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<
 
 /** Returns null if the file is gone or has changed, or if its time or revision is unknown. */
 async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
-  const name = readSnapshotName(path.basename(snapshot.path));
+  const name = parseSnapshotName(path.basename(snapshot.path));
   const revision = name && (await isStillThere(snapshot)) ? await readSnapshotRevision(snapshot.path) : null;
   return name && revision !== null ? { file: snapshot.path, at: name.at, revision } : null;
 }
@@ -37,6 +37,6 @@ export async function removeOldSnapshots(newest: RunSnapshot, ofEndedRuns: reado
     (one) => one.path !== newest.path && path.dirname(one.path) === path.dirname(newest.path),
   );
   const others = (await Promise.all(beside.map(dated))).filter((one) => one !== null);
-  const removed = await Promise.allSettled(outdated(others, own, kept).expired.map((file) => rm(file)));
+  const removed = await Promise.allSettled(findOutdatedSnapshots(others, own, kept).expired.map((file) => rm(file)));
   return removed.filter(({ status }) => status === 'fulfilled').length;
 }

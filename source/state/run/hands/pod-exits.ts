@@ -1,5 +1,9 @@
 import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
-import { describeProcessExit, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
+import {
+  describeProcessExit,
+  findKubernetesPartForPod,
+  getStaticPodName,
+} from '../../../domain/upgrade-k8s/serving.ts';
 import type { PartRequest } from '../../../talosctl/tabs/parts.ts';
 import type { HandlerOptions } from '../hands.ts';
 
@@ -53,15 +57,18 @@ export async function readExits(
   const exits = new Map(
     failed.map((pod) => [
       pod.id,
-      { words: describeProcessExit(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+      { words: describeProcessExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
     ]),
   );
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
-    if (status !== 'CONTAINER_EXITED' || before.has(id) || !partOfPod(pod)) continue;
+    if (status !== 'CONTAINER_EXITED' || before.has(id) || !findKubernetesPartForPod(pod)) continue;
     const log = await readList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
     const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
-    exits.set(pod.id, { words: describeProcessExit(podName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
+    exits.set(pod.id, {
+      words: describeProcessExit(getStaticPodName(pod), code, log.at(-1) ?? null),
+      hasLog: log.length > 0,
+    });
   }
   return exits;
 }

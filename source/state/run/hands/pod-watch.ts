@@ -1,15 +1,15 @@
-import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import { getKubeUpgrade, getTaskAt } from '../../../domain/run/turn.ts';
+import type { RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
-import { type KubernetesUpgrade, unmetConditions } from '../../../domain/upgrade-k8s/images.ts';
-import { isAhead, isPodOfPart } from '../../../domain/upgrade-k8s/pods.ts';
+import { type KubernetesUpgrade, listUnmetUpgradeConditions } from '../../../domain/upgrade-k8s/images.ts';
+import { hasNewerImage, isPodOfPart } from '../../../domain/upgrade-k8s/pods.ts';
 import {
   type ApiServerState,
-  partOfPod,
-  type SteadyTime,
-  steadyAfter,
-  steadyWait,
-  unreadyPods,
+  describeStabilityWait,
+  describeUnreadyPods,
+  findKubernetesPartForPod,
+  type StablePeriod,
+  updateStablePeriod,
 } from '../../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { HandlerOptions } from '../hands.ts';
@@ -28,7 +28,7 @@ interface PodObservation {
 /** This carries over between observations. If talos-tui restarts, the wait starts again. */
 interface StepMemory {
   readonly ticket: number | undefined;
-  steady: SteadyTime | null;
+  steady: StablePeriod | null;
   /** Causes are retained per pod, because a crashing pod looks healthy most of the time. */
   readonly causes: Map<string, string>;
   causesAt: number;
@@ -37,14 +37,14 @@ interface StepMemory {
 /** Waits until a new image or static pod serves, and keeps serving. */
 export interface PodWatch {
   /** Records the node's state before its step. */
-  readonly noteBefore: (node: RunNode, server: ApiServerState | undefined, signal: AbortSignal) => Promise<void>;
+  readonly noteBefore: (node: RunPlanNode, server: ApiServerState | undefined, signal: AbortSignal) => Promise<void>;
   /** Adds the step's unmet conditions to an observation of the node. */
   readonly complete: (
     state: RunState,
-    node: RunNode,
-    observation: Observation,
+    node: RunPlanNode,
+    observation: RunNodeObservation,
     signal: AbortSignal,
-  ) => Promise<Observation>;
+  ) => Promise<RunNodeObservation>;
 }
 
 /** The baseline is taken before a node's step, and is lost when talos-tui restarts. */
@@ -56,9 +56,9 @@ interface NodeBefore {
 interface Watched {
   readonly options: HandlerOptions;
   readonly planes: ControlPlanes;
-  readonly node: RunNode;
+  readonly node: RunPlanNode;
   readonly before: NodeBefore | undefined;
-  readonly seen: Observation;
+  readonly seen: RunNodeObservation;
   readonly signal: AbortSignal;
 }
 
@@ -73,12 +73,12 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, watched: Watched)
   const isRepairedLater =
     upgrade.part !== 'kube-apiserver' &&
     !before?.wasServing &&
-    pods?.some((pod) => isPodOfPart(pod, 'kube-apiserver') && isAhead(pod, upgrade.to));
+    pods?.some((pod) => isPodOfPart(pod, 'kube-apiserver') && hasNewerImage(pod, upgrade.to));
   return {
-    pods: (pods ?? []).filter((pod) => partOfPod(pod) && !isAhead(pod, upgrade.to)),
+    pods: (pods ?? []).filter((pod) => findKubernetesPartForPod(pod) && !hasNewerImage(pod, upgrade.to)),
     server: role === 'worker' || isRepairedLater ? null : await planes.readServer(address, pods, signal),
     lacks: [
-      ...unmetConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
+      ...listUnmetUpgradeConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
       ...(observation.servicesDown === null ? ['its services cannot be read'] : []),
       ...(observation.servicesDown?.includes('kubelet') ? ['its kubelet is not healthy'] : []),
       ...(observation.kubernetesReady === true ? [] : ['not ready in Kubernetes']),
@@ -92,14 +92,14 @@ async function observeChangedPods(
   watched: Watched,
 ): Promise<PodObservation | null> {
   const { planes, node, signal } = watched;
-  const upgrade = upgradeIn(taskAt(plan, at));
+  const upgrade = getKubeUpgrade(getTaskAt(plan, at));
   if (upgrade?.part) return observeImageUpgrade(upgrade, watched);
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
   const all = await planes.readPods(node.address, signal);
-  const pods = all?.filter((pod) => changed.includes(partOfPod(pod) ? 'control plane' : 'own'));
+  const pods = all?.filter((pod) => changed.includes(findKubernetesPartForPod(pod) ? 'control plane' : 'own'));
   const server = changed.includes('control plane') ? await planes.readServer(node.address, all, signal) : null;
-  return { pods: pods ?? [], server, lacks: unreadyPods(pods) };
+  return { pods: pods ?? [], server, lacks: describeUnreadyPods(pods) };
 }
 
 const listPodProblems = ({ lacks, server }: PodObservation): readonly string[] =>
@@ -125,13 +125,15 @@ async function lacksOfTrial(
   memory: StepMemory,
   observed: PodObservation,
   watched: Watched,
-): Promise<Pick<Observation, 'lacks' | 'causes'>> {
+): Promise<Pick<RunNodeObservation, 'lacks' | 'causes'>> {
   const [problems, now] = [listPodProblems(observed), watched.options.now()];
   const isWell = problems.length === 0;
   // The time counts from talosctl's exit, because the old pods are still running before that.
-  memory.steady = isWell && step?.end ? steadyAfter(memory.steady, observed.pods, now) : null;
-  const changed = upgradeIn(taskAt(plan, at))?.part ?? 'configuration';
-  const lacks = isWell ? steadyWait(changed, observed.server, now - (memory.steady?.since ?? now)) : problems;
+  memory.steady = isWell && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;
+  const changed = getKubeUpgrade(getTaskAt(plan, at))?.part ?? 'configuration';
+  const lacks = isWell
+    ? describeStabilityWait(changed, observed.server, now - (memory.steady?.since ?? now))
+    : problems;
   const isSuspect = !isWell || observed.pods.some(({ lastExit }) => lastExit);
   if (lacks.length > 0 && isSuspect) await findCauses(memory, observed, watched);
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };

@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { plannedSnapshot } from '../../../domain/preflight/planned-commands.ts';
-import type { Pull, Survey } from '../../../domain/preflight/survey.ts';
-import type { RunNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
-import { singleName } from '../../../domain/snapshot-names.ts';
-import { counted } from '../../../domain/words.ts';
+import { planSnapshotCommand } from '../../../domain/preflight/planned-commands.ts';
+import type { ImagePullState, PlanSurvey } from '../../../domain/preflight/survey.ts';
+import type { RunPlanNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
+import { buildOneOffFileName } from '../../../domain/snapshot-names.ts';
+import { pluralize } from '../../../domain/words.ts';
 import { toFileNamePart } from '../../../text/file-words.ts';
 import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
@@ -14,12 +14,12 @@ import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
 /** Returns the state of the node's image pull, or null if another image has been requested since. */
-function getImagePull({ pulls }: Survey, { address, image }: RunNode): Pull | null {
+function getImagePull({ pulls }: PlanSurvey, { address, image }: RunPlanNode): ImagePullState | null {
   const entry = pulls[address];
   return entry?.image === image ? entry.pull : null;
 }
 
-function describePullFailure(survey: Survey, node: RunNode): string | null {
+function describePullFailure(survey: PlanSurvey, node: RunPlanNode): string | null {
   const pull = getImagePull(survey, node);
   if (pull?.state === 'pulled') return null;
   const reason = pull?.state === 'failed' ? pull.message : 'the pull did not finish';
@@ -32,19 +32,19 @@ function describePullFailure(survey: Survey, node: RunNode): string | null {
  */
 export async function pullImages(
   { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
-  nodes: readonly RunNode[],
+  nodes: readonly RunPlanNode[],
   how: { readonly isAgain: boolean; readonly notify: StatusReporter; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
   const { isAgain, notify, signal } = how;
-  const reportProgress = (state: Survey): void => {
+  const reportProgress = (state: PlanSurvey): void => {
     const done = nodes.filter((node) => getImagePull(state, node)?.state === 'pulled').length;
     notify(`image pulled on ${done} of ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`);
   };
   survey.start();
   const images = nodes.flatMap(({ address, image }) => (image === null ? [] : [[address, image]]));
   survey.pull(Object.fromEntries(images), { isAgain, signal });
-  let reportedPulls: Survey['pulls'] | null = null;
-  const isOver = (state: Survey): boolean => {
+  let reportedPulls: PlanSurvey['pulls'] | null = null;
+  const isOver = (state: PlanSurvey): boolean => {
     if (state.pulls !== reportedPulls) reportProgress(state);
     reportedPulls = state.pulls;
     return nodes.every((node) => getImagePull(state, node)?.state !== 'pulling');
@@ -60,7 +60,7 @@ async function takeSnapshot(options: HandlerOptions, state: RunState, signal: Ab
   const { snapshot, plan } = state;
   if (snapshot && (await isStillThere(snapshot))) return { snapshot };
   const name = plan.step?.from ?? plan.task.kind;
-  const planned = plannedSnapshot(inputNow(options, plan.choices), name);
+  const planned = planSnapshotCommand(inputNow(options, plan.choices), name);
   if (planned === null) {
     return {
       problem: 'cannot take an etcd snapshot, because no control plane with a healthy member responds',
@@ -68,7 +68,7 @@ async function takeSnapshot(options: HandlerOptions, state: RunState, signal: Ab
   }
   const names = [plan.clusterName, name].map(toFileNamePart).join('-');
   const owner = { name: names, key: options.cluster.getState().clusterKey };
-  const file = path.join(options.snapshotsFolder, singleName(owner, options.now()));
+  const file = path.join(options.snapshotsFolder, buildOneOffFileName(owner, options.now()));
   const { client } = options;
   const { node, endpoint } = planned;
   const taken = await takeVerifiedSnapshot({
@@ -86,7 +86,7 @@ interface Prepared {
 }
 
 /** Each remaining node is listed once, with its next image. */
-function nodesAhead({ plan, nodes }: RunState): readonly RunNode[] {
+function nodesAhead({ plan, nodes }: RunState): readonly RunPlanNode[] {
   const ahead = plan.nodes.filter(({ image }, index) => {
     const state = nodes[index]?.state;
     return image !== null && state !== 'done' && state !== 'skipped';
@@ -118,7 +118,7 @@ export async function prepare(
     snapshot,
     ended.flatMap((run) => run.state.snapshot ?? []),
   );
-  if (removed > 0) report(`deleted ${counted(removed, 'etcd snapshot')} of earlier runs`);
+  if (removed > 0) report(`deleted ${pluralize(removed, 'etcd snapshot')} of earlier runs`);
   const problems = signal.aborted
     ? [notWanted]
     : ahead.length === 0

@@ -1,5 +1,5 @@
-import type { Choices, PlanInput } from '../../../domain/preflight/plan.ts';
-import type { Survey } from '../../../domain/preflight/survey.ts';
+import type { PlanInput, UpgradeChoices } from '../../../domain/preflight/plan.ts';
+import type { PlanSurvey } from '../../../domain/preflight/survey.ts';
 import { whenIs, within } from '../../pause.ts';
 import { planInput } from '../../preflight/plan-input.ts';
 import { done } from '../../preflight/read-live.ts';
@@ -9,7 +9,7 @@ import type { HandlerOptions } from '../hands.ts';
 /** This is the result of an aborted request, and callers must discard it. */
 export const notWanted = 'ended before it was done';
 
-export function inputNow({ cluster, surveyStore, releases, now }: HandlerOptions, choices: Choices): PlanInput {
+export function inputNow({ cluster, surveyStore, releases, now }: HandlerOptions, choices: UpgradeChoices): PlanInput {
   return planInput(cluster.getState(), surveyStore.getState(), choices, releases, now());
 }
 const surveyMs = 180_000;
@@ -34,7 +34,7 @@ export async function awaitSurvey({ survey }: HandlerOptions, signal: AbortSigna
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */
-export const hasClusterFacts = ({ cluster }: Survey): boolean =>
+export const hasClusterFacts = ({ cluster }: PlanSurvey): boolean =>
   cluster.kubernetes.status !== 'loading' &&
   cluster.clusterId.status !== 'loading' &&
   cluster.programs.every(({ version }) => version.status !== 'loading');
@@ -58,7 +58,7 @@ export async function refreshSurvey(
 export async function awaitKubernetes(
   { survey, surveyStore }: HandlerOptions,
   signal: AbortSignal,
-  isEnough: (survey: Survey) => boolean = hasClusterFacts,
+  isEnough: (survey: PlanSurvey) => boolean = hasClusterFacts,
 ): Promise<null> {
   survey.start();
   await within(kubernetesMs, signal, async (until) => {

@@ -1,7 +1,7 @@
 import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/disturbances.ts';
-import { mayBreakQuorum } from '../../../domain/run/etcd.ts';
-import { staysAway } from '../../../domain/run/kinds.ts';
-import { taskAt } from '../../../domain/run/turn.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
+import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { getTaskAt } from '../../../domain/run/turn.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -71,7 +71,7 @@ function addressAtWork({ phase, at, plan, action }: RunState): string | null {
 /** Lists the nodes that the run has shut down or wiped. Their state does not matter. */
 function awayByRun({ plan, nodes }: RunState): readonly string[] {
   const touched = plan.nodes.flatMap(({ address }, index) =>
-    (nodes[index]?.starts ?? 0) > 0 ? [[address, staysAway(taskAt(plan, index))] as const] : [],
+    (nodes[index]?.starts ?? 0) > 0 ? [[address, isDownAfterTask(getTaskAt(plan, index))] as const] : [],
   );
   // If a node has several steps, the last one counts.
   return [...new Map(touched)].flatMap(([address, isAway]) => (isAway ? [address] : []));
@@ -89,7 +89,7 @@ function bootsByRun({ plan, nodes }: RunState, address: string): readonly (strin
  */
 function asMeant(observation: ClusterObservation, run: RunState): ClusterObservation {
   const away = awayByRun(run);
-  const voters = mayBreakQuorum(run) ? null : observation.voters;
+  const voters = isQuorumLossAccepted(run) ? null : observation.voters;
   const nodes = Object.entries(observation.nodes).map(([address, { bootMarker, ...node }]) => {
     const isOwnBoot = bootMarker !== null && bootsByRun(run, address).includes(bootMarker);
     const meant = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };

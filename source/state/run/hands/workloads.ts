@@ -1,15 +1,21 @@
-import { isContainer } from '../../../domain/node.ts';
-import { judgeFaults, noteFaults } from '../../../domain/run/faults.ts';
+import { isContainerNode } from '../../../domain/node.ts';
+import { assessNewFaults, recordExistingFaults } from '../../../domain/run/faults.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
-import { getCurrentStep, taskAt } from '../../../domain/run/turn.ts';
-import type { NotedWorkloads, Observation, PendingConfirmation, RunNode, RunState } from '../../../domain/run/types.ts';
+import { getCurrentStep, getTaskAt } from '../../../domain/run/turn.ts';
+import type {
+  PendingConfirmation,
+  RunNodeObservation,
+  RunPlanNode,
+  RunState,
+  WorkloadBaseline,
+} from '../../../domain/run/types.ts';
 import {
+  assessWorkloads,
   buildWorkloadReading,
   findWorkloadRegressions,
-  judgeWorkloads,
-  newWorkloadTimer,
-  noteWorkloads,
-  workloadStartMs,
+  initialWorkloadTimer,
+  recordWorkloadBaseline,
+  workloadStartTimeoutMs,
 } from '../../../domain/run/workloads.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { HandlerOptions } from '../hands.ts';
@@ -22,17 +28,17 @@ export interface WorkloadWatch {
   /** Adds the workloads that are ready on the node now to the result of its check. */
   readonly note: (
     run: RunState,
-    node: RunNode,
+    node: RunPlanNode,
     found: PendingConfirmation,
     signal: AbortSignal,
   ) => Promise<PendingConfirmation>;
   /** Adds the state of the recorded workloads to an observation of the rebooted node. */
   readonly complete: (
     run: RunState,
-    node: RunNode,
-    observation: Observation,
+    node: RunPlanNode,
+    observation: RunNodeObservation,
     signal: AbortSignal,
-  ) => Promise<Observation>;
+  ) => Promise<RunNodeObservation>;
   /** Returns one sentence for each thing that has broken on nodes since they were verified. */
   readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
 }
@@ -44,15 +50,15 @@ export function createWorkloadWatch(
 ): WorkloadWatch {
   const { cluster, feed, client } = options;
   /** If talos-tui restarts, the wait starts again. */
-  let last = { step: '', timer: newWorkloadTimer };
+  let last = { step: '', timer: initialWorkloadTimer };
 
-  async function readPods(name: string | null, noted: NotedWorkloads | undefined, signal: AbortSignal) {
+  async function readPods(name: string | null, noted: WorkloadBaseline | undefined, signal: AbortSignal) {
     if (name === null) return { problem: 'the node is not registered in Kubernetes' };
     const expected = noted?.ready.flatMap(({ kind, id }) => (kind === 'DaemonSet pod' ? [id] : [])) ?? [];
     return readKubernetes((kubeconfig, limits) => options.listWorkloads(kubeconfig, name, expected, limits), signal);
   }
 
-  async function read(node: RunNode, noted: NotedWorkloads | undefined, signal: AbortSignal) {
+  async function read(node: RunPlanNode, noted: WorkloadBaseline | undefined, signal: AbortSignal) {
     const { address, role } = node;
     const kubernetesName = nameInKubernetes(options, node);
     const [staticPods, pods] = await Promise.all([
@@ -74,22 +80,22 @@ export function createWorkloadWatch(
     // Other checks report a node that does not respond.
     if (!values.has(address)) return [];
     feed.note('services', values);
-    return findWorkloadRegressions(noted, await read(node, noted, signal), taskAt(plan, index).kind === 'apply')
+    return findWorkloadRegressions(noted, await read(node, noted, signal), getTaskAt(plan, index).kind === 'apply')
       .filter(({ isUnknown }) => !isUnknown)
       .map(({ text }) => `${name}: ${text}`);
   }
 
   /** The machine is checked only once its workloads are steady, because devices and volumes may take as long. */
   async function withFaults(
-    { address }: RunNode,
-    { faults }: NotedWorkloads,
-    { report, timer }: ReturnType<typeof judgeWorkloads>,
+    { address }: RunPlanNode,
+    { faults }: WorkloadBaseline,
+    { report, timer }: ReturnType<typeof assessWorkloads>,
     signal: AbortSignal,
   ) {
     if (!faults || report.state !== 'steady') return report;
     const diagnosed = await examineNode(options, address, signal);
-    const isLate = options.now() - (timer.runningSince ?? 0) >= workloadStartMs;
-    return diagnosed ? judgeFaults(faults, diagnosed, isLate) : report;
+    const isLate = options.now() - (timer.runningSince ?? 0) >= workloadStartTimeoutMs;
+    return diagnosed ? assessNewFaults(faults, diagnosed, isLate) : report;
   }
 
   return {
@@ -101,17 +107,17 @@ export function createWorkloadWatch(
         // A retry keeps the first baseline, so that faults caused by the failed attempt still count as new.
         earlier ? null : examineNode(options, node.address, signal),
       ]);
-      const faults = diagnosed ? noteFaults(diagnosed) : earlier?.faults;
-      const workloads = { ...noteWorkloads(reading, earlier), ...(faults && { faults }) };
+      const faults = diagnosed ? recordExistingFaults(diagnosed) : earlier?.faults;
+      const workloads = { ...recordWorkloadBaseline(reading, earlier), ...(faults && { faults }) };
       // The checks have their own warning if Kubernetes cannot be read at all.
       const isWarned = options.surveyStore.getState().cluster.kubernetes.status !== 'ok';
       const warnings = Object.entries(reading.unread)
         .filter(([kind]) => kind !== 'DaemonSet pod' || (!isWarned && reading.kubernetesName !== null))
         .map(([kind, reason]) => `the ${kind}s of ${node.name} will not be verified: ${reason}`);
-      if (diagnosed && !faults?.read.includes('dmesg') && !isContainer(diagnosed.node)) {
+      if (diagnosed && !faults?.read.includes('dmesg') && !isContainerNode(diagnosed.node)) {
         warnings.push(`the kernel log of ${node.name} cannot be read, so new errors in it will not be noticed`);
       }
-      last = { step: '', timer: newWorkloadTimer };
+      last = { step: '', timer: initialWorkloadTimer };
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
     },
     async complete(run, node, observation, signal) {
@@ -119,16 +125,16 @@ export function createWorkloadWatch(
       const noted = own?.before?.workloads;
       if (!own?.before || !noted) return observation;
       const step = `${run.step?.ticket} ${observation.bootId}`;
-      const timer = last.step === step ? last.timer : newWorkloadTimer;
+      const timer = last.step === step ? last.timer : initialWorkloadTimer;
       if (!observation.answers || hasRebooted(own.before, observation) !== true) {
-        last = { step, timer: newWorkloadTimer };
+        last = { step, timer: initialWorkloadTimer };
         return observation;
       }
       const reading = await read(node, noted, signal);
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return observation;
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
-      const judged = judgeWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
+      const judged = assessWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
       last = { step, timer: judged.timer };
       const report = await withFaults(node, noted, judged, signal);
       return signal.aborted ? observation : { ...observation, workloads: report };

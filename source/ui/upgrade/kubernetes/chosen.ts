@@ -1,5 +1,5 @@
 import type { PowerPlan } from '../../../domain/power/types.ts';
-import type { Plan } from '../../../domain/preflight/plan.ts';
+import type { UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { KubernetesUpgrade } from '../../../domain/upgrade-k8s/images.ts';
 import type { Screen } from '../../core/screen.ts';
 import { type PowerNow, powerNow } from '../../power/plan.ts';
@@ -15,7 +15,7 @@ export function chosenKubernetes(screen: Screen): KubernetesNow | null {
   return now ? { ...now, upgrade } : null;
 }
 
-export const wizardPlan = (screen: Screen): Plan | PowerPlan => chosenKubernetes(screen)?.plan ?? screen.plan();
+export const wizardPlan = (screen: Screen): UpgradePlan | PowerPlan => chosenKubernetes(screen)?.plan ?? screen.plan();
 
 /** The plan is not saved for later, because its new configurations are generated only once. */
 export function forgetKubernetes(screen: Screen): void {

@@ -1,7 +1,7 @@
-import { imageTrial } from '../../../domain/apply/change.ts';
+import { imageTrialSeconds } from '../../../domain/apply/change.ts';
 import { talosTuiLine } from '../../../domain/command-line.ts';
-import { type KubernetesUpgrade, kubernetesTarget } from '../../../domain/upgrade-k8s/images.ts';
-import { nextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
+import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../../domain/upgrade-k8s/images.ts';
+import { planNextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
 import { changePage, closePageField, keepField, openPageField } from '../../pages/commands.ts';
@@ -26,7 +26,7 @@ export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void
   const task = {
     kind: 'apply',
     source: 'upgrade',
-    trial: imageTrial,
+    trial: imageTrialSeconds,
     kubernetes: true,
     removes: false,
   } as const;
@@ -38,7 +38,7 @@ export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void
 }
 
 export const upgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>
-  nextKubernetesUpgrade(goal, nodeVersions(screen), screen.upgrade.releases);
+  planNextKubernetesUpgrade(goal, nodeVersions(screen), screen.upgrade.releases);
 
 /** Plans the first step of the path to this version, which may be a Talos upgrade. */
 function planPathTo(screen: Screen, goal: string): void {
@@ -73,7 +73,7 @@ export const kubernetesField: FieldDefinition = {
   submit(screen, field) {
     const typed = field.state.text.trim();
     const target = /^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(typed)
-      ? kubernetesTarget(typed, nodeVersions(screen).kubernetes, screen.upgrade.releases)
+      ? resolveKubernetesTarget(typed, nodeVersions(screen).kubernetes, screen.upgrade.releases)
       : { problem: 'type a version, e.g. v1.36.3' };
     if ('problem' in target) {
       keepField(screen, 'target', field, target.problem);

@@ -1,7 +1,7 @@
-import { durationText } from '../../../domain/duration.ts';
-import { userKey } from '../../../domain/own-keys.ts';
-import { recoveryNouns } from '../../../domain/recovery/session.ts';
-import type { ManifestsEnd, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-guide.ts';
+import { formatDuration } from '../../../domain/duration.ts';
+import { actionKeyLabel } from '../../../domain/own-keys.ts';
+import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
+import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-guide.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { wizardPages } from '../../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../../core/screen.ts';
@@ -16,7 +16,7 @@ import { findKubernetesBlocker } from './commands.ts';
 
 const getProgress = (screen: Screen) => screen.sources.manifests.getState();
 
-const headlines: Readonly<Record<ManifestsEnd, string>> = {
+const headlines: Readonly<Record<ManifestsOutcome, string>> = {
   updated: 'The manifests are updated.',
   current: 'The manifests are up to date.',
   'not due': 'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
@@ -41,7 +41,7 @@ function answerHintLines(
   if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
-  return hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent');
+  return hanging(' ', `${agree}. Press ${actionKeyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
 
 /** Shows the open question, the work in progress or the result. */
@@ -49,12 +49,12 @@ function statusLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = getProgress(screen);
   if (question) return answerHintLines(question, pageView(screen, 'manifests').field !== null, columns);
   if (work) {
-    const took = durationText(Math.max(0, screen.now() - work.since));
+    const took = formatDuration(Math.max(0, screen.now() - work.since));
     return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
   }
-  if (end === null) return hanging(' ', `Press ${userKey('refresh', 'r')} to check the manifests.`, columns);
+  if (end === null) return hanging(' ', `Press ${actionKeyLabel('refresh', 'r')} to check the manifests.`, columns);
   const isComplete = end === 'updated' || end === 'current';
-  const next = isComplete ? [] : [{ key: userKey('refresh', 'r'), does: 'check again' }];
+  const next = isComplete ? [] : [{ key: actionKeyLabel('refresh', 'r'), does: 'check again' }];
   return resultLines({ isComplete, headline: headlines[end], left: [], facts: [], next }, columns);
 }
 
@@ -119,7 +119,7 @@ function openManifests(screen: Screen): void {
 function findManifestsBlocker(screen: Screen): string | null {
   if (getProgress(screen).work !== null) return null;
   const task = openSession(screen)?.request.task;
-  if (task) return `the ${recoveryNouns[task]} is in progress`;
+  if (task) return `the ${recoveryNounByTask[task]} is in progress`;
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return isLooking ? 'still looking for an unfinished run of this cluster' : findKubernetesBlocker(screen);
 }

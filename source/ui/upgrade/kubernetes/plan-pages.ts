@@ -1,11 +1,15 @@
-import { imageTrial, keepCommand } from '../../../domain/apply/change.ts';
+import { imageTrialSeconds, makePermanentCommand } from '../../../domain/apply/change.ts';
 import { talosTuiLine } from '../../../domain/command-line.ts';
-import { trialText } from '../../../domain/duration.ts';
-import type { PowerNode } from '../../../domain/power/types.ts';
-import { kubernetesSteps } from '../../../domain/run/plan-run.ts';
-import { partNames, partsIn, withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
+import { formatTrialDuration } from '../../../domain/duration.ts';
+import type { PowerNodePlan } from '../../../domain/power/types.ts';
+import { orderKubernetesSteps } from '../../../domain/run/plan-run.ts';
+import {
+  findChangedKubernetesParts,
+  kubernetesPartLabels,
+  withoutTagVariant,
+} from '../../../domain/upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../../../domain/upgrade-k8s/pods.ts';
-import { counted } from '../../../domain/words.ts';
+import { pluralize } from '../../../domain/words.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { displayWidth } from '../../../text/width.ts';
 import type { Screen } from '../../core/screen.ts';
@@ -23,7 +27,7 @@ import { chosenKubernetes, type KubernetesNow } from './chosen.ts';
 import { nodeVersions } from './targets.ts';
 
 const getPlannedSteps = (screen: Screen, { plan }: KubernetesNow) =>
-  kubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
+  orderKubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
 const optionsIn = ({ request, capabilities: abilities, plan }: KubernetesNow) =>
   listPowerOptions(request.task, abilities).filter(
@@ -40,7 +44,7 @@ export function optionAtCursor(screen: Screen): PowerOption | undefined {
 }
 
 /** Returns undefined if the cursor is on an option. */
-export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNow): PowerNode | undefined {
+export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNow): PowerNodePlan | undefined {
   const { cursor } = pageView(screen, 'plan');
   return optionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
 }
@@ -57,7 +61,7 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
     const { text, tone } = summarizeNodeFindings(findingsAbout(now.plan, node.address));
-    const parts = (steps.get(node) ?? []).map(({ part }) => partNames[part]).join(', ');
+    const parts = (steps.get(node) ?? []).map(({ part }) => kubernetesPartLabels[part]).join(', ');
     const rest = [
       ...(text === '' ? [] : [span(`${text}  `, tone)]),
       parts === '' && isReading ? span(`${statusGlyphs.reading} reading`, 'reading') : span(parts),
@@ -72,13 +76,15 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
   ]);
 }
 
-function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, columns: number): readonly Line[] {
+function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNodePlan, columns: number): readonly Line[] {
   const changeState = screen.upgrade.survey.getState().changes?.[node.address];
   const differences = changeState?.kind === 'ready' ? changeState.change.differences : [];
-  const width = Math.max(...Object.values(partNames).map(displayWidth)) + 1;
+  const width = Math.max(...Object.values(kubernetesPartLabels).map(displayWidth)) + 1;
   const images = kubernetesParts.flatMap((part) => {
-    const change = differences.find((one) => partsIn([one]).includes(part));
-    return change ? labelled(partNames[part], sanitizeLine(String(change.folder)), columns, 'plain', width) : [];
+    const change = differences.find((one) => findChangedKubernetesParts([one]).includes(part));
+    return change
+      ? labelled(kubernetesPartLabels[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
+      : [];
   });
   const confirmHint = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
   return [
@@ -92,7 +98,9 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
 }
 
 function headerLines(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
-  const running = new Set(nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))));
+  const running = new Set(
+    nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutTagVariant(one))),
+  );
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
   return [
     ...labelled(
@@ -102,7 +110,11 @@ function headerLines(screen: Screen, { upgrade }: KubernetesNow, columns: number
       'bold',
     ),
     ...labelled('order', 'one image on one node at a time; page 4 lists the steps', columns),
-    ...labelled('on trial', `Talos reverts an image that is not healthy within ${trialText(imageTrial)}`, columns),
+    ...labelled(
+      'on trial',
+      `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`,
+      columns,
+    ),
     // Only an upgrade to a new minor has this option.
     ...(upgrade.drain === undefined
       ? []
@@ -131,12 +143,12 @@ export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly
   const steps = getPlannedSteps(screen, now);
   const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && now.upgrade.drain === true;
   return steps.map(({ node: { name, command }, part }, index) => ({
-    title: `${index + 1} of ${steps.length}: ${partNames[part]} on ${name}`,
+    title: `${index + 1} of ${steps.length}: ${kubernetesPartLabels[part]} on ${name}`,
     notes: [
       ...(index === 0 ? ['the first command tries the image; the second keeps it once it is healthy'] : []),
       ...(isDrained(part) ? [`the run drains ${name} first`] : []),
     ],
-    commands: command ? [command, { ...command, command: keepCommand }].map(screen.upgrade.shown) : [],
+    commands: command ? [command, { ...command, command: makePermanentCommand }].map(screen.upgrade.shown) : [],
   }));
 }
 
@@ -144,7 +156,7 @@ export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly
 export function kubernetesCommandTexts({ plan, upgrade }: KubernetesNow): readonly string[] {
   const flags = [...(upgrade.drain ? ['--drain'] : []), ...(upgrade.workersInRow ? ['--workers-in-a-row'] : [])];
   return [
-    `# upgrade Kubernetes to ${upgrade.to} on ${counted(plan.nodes.length, 'node')}`,
+    `# upgrade Kubernetes to ${upgrade.to} on ${pluralize(plan.nodes.length, 'node')}`,
     talosTuiLine('upgrade-k8s', '--to', upgrade.to, ...flags),
   ];
 }

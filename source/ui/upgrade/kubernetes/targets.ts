@@ -1,11 +1,11 @@
 import { getMinorVersion } from '../../../domain/minors.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../../domain/node-facts.ts';
-import { userKey } from '../../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../../domain/own-keys.ts';
 import { findRelease } from '../../../domain/releases.ts';
-import { withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
+import { withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import type { NodeVersions } from '../../../domain/upgrade-k8s/offers.ts';
-import { type Stage, stagesTo } from '../../../domain/upgrade-k8s/path.ts';
-import { counted } from '../../../domain/words.ts';
+import { planUpgradeStages, type UpgradeStage } from '../../../domain/upgrade-k8s/path.ts';
+import { pluralize } from '../../../domain/words.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
 import { hanging, type Line } from '../../text/lines.ts';
@@ -15,16 +15,16 @@ export function nodeVersions(screen: Screen): NodeVersions {
   return { talos: nodes.map(getTalosVersion), kubernetes: nodes.map(getKubernetesVersion) };
 }
 
-export const stagesOnPath = (screen: Screen, goal: string): readonly Stage[] =>
-  stagesTo(goal, nodeVersions(screen), screen.upgrade.releases);
+export const stagesOnPath = (screen: Screen, goal: string): readonly UpgradeStage[] =>
+  planUpgradeStages(goal, nodeVersions(screen), screen.upgrade.releases);
 
 const isRunning = (screen: Screen, goal: string): boolean =>
-  nodeVersions(screen).kubernetes.every((one) => one !== null && withoutVariant(one) === goal);
+  nodeVersions(screen).kubernetes.every((one) => one !== null && withoutTagVariant(one) === goal);
 
 export function kubernetesCells(screen: Screen, goal: string): readonly [string, string, string] {
   const stages = stagesOnPath(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
-  const steps = stages.at(-1)?.to === goal ? counted(stages.length, 'step') : 'no path';
+  const steps = stages.at(-1)?.to === goal ? pluralize(stages.length, 'step') : 'no path';
   const isPatch = nodeVersions(screen).kubernetes.every(
     (one) => one === null || getMinorVersion(one) === getMinorVersion(goal),
   );
@@ -36,7 +36,7 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
   return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
 }
 
-function stageText(screen: Screen, { kind, to }: Stage): string {
+function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
   if (kind === 'kubernetes') return `Kubernetes ${to}`;
   const range = findRelease(screen.upgrade.releases, to)?.kubernetesRange;
   return `Talos ${to}${range ? `, which supports Kubernetes up to ${range.newest}` : ''}`;
@@ -54,7 +54,7 @@ export function kubernetesPathLines(screen: Screen, goal: string, columns: numbe
   const notes = [
     ...supported,
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
-    `After the upgrade, ${userKey('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
+    `After the upgrade, ${actionKeyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
   ];
   const end = isRunning(screen, goal)
     ? 'All kubelets run this version.'

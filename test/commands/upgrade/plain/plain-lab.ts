@@ -2,7 +2,7 @@ import { vi } from 'vitest';
 import { createDialogue, type Dialogue } from '../../../../source/commands/shared/dialogue.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/left-running.ts';
-import { advance } from '../../../../source/domain/run/machine.ts';
+import { advanceRun } from '../../../../source/domain/run/machine.ts';
 import { getCurrentStep } from '../../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../../source/state/run/run-view.ts';
@@ -145,7 +145,7 @@ export function fakeRun(first: RunView): FakeRun {
     return view.run.state;
   };
   const send = (event: RunEvent): void => {
-    const next = advance(state(), event).state;
+    const next = advanceRun(state(), event).state;
     if (view.kind === 'ours') set({ kind: 'ours', run: { ...view.run, state: next } });
   };
   const address = () => getCurrentStep(state())?.node.address ?? '';

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { upgradePlainly } from '../../../../source/commands/upgrade/plain/upgrade-plainly.ts';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
-import type { Check, Choices } from '../../../../source/domain/preflight/plan.ts';
+import type { Check, UpgradeChoices } from '../../../../source/domain/preflight/plan.ts';
 import type { RunView } from '../../../../source/state/run/run-view.ts';
 import { working } from '../../../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
@@ -20,9 +20,9 @@ afterEach(() => {
 
 interface Options {
   readonly view?: RunView;
-  readonly choices?: Choices;
+  readonly choices?: UpgradeChoices;
   readonly nodes?: readonly NodeRecord[];
-  readonly commandLine?: () => Promise<Choices>;
+  readonly commandLine?: () => Promise<UpgradeChoices>;
   /** What keeps a run from beginning. */
   readonly refusal?: string;
   readonly isNamed?: boolean;
@@ -34,7 +34,7 @@ function start(options: Options = {}) {
   const run = fakeRun(view);
   const cluster = createStore(() => clusterOf(nodes));
   let checks: readonly Check[] = checksWith();
-  const chosen: Choices[] = [];
+  const chosen: UpgradeChoices[] = [];
   const planned = fakeUpgrade((one) => {
     chosen.push(one);
     const open = checks.map((other) =>
@@ -42,7 +42,7 @@ function start(options: Options = {}) {
     );
     return planFor(nodes, one, open);
   }, choices);
-  const begin = (one: Choices) => (refusal === undefined ? run.begin(one) : refusal);
+  const begin = (one: UpgradeChoices) => (refusal === undefined ? run.begin(one) : refusal);
   const commandLine = options.commandLine ?? (async () => choices);
   const refresh = vi.fn();
   const ended = vi.fn();
@@ -280,7 +280,7 @@ describe('before the plan', () => {
     const unasked = homelabNodes.map((node) => ({
       ...node,
       contact: { ...node.contact, state: 'unasked' as const },
-      facts: { ...node.facts, version: loading },
+      facts: { ...node.facts, version: loadingState },
     }));
     const { ended, failed, lines, answer } = start({ nodes: unasked, view: { kind } });
     await vi.advanceTimersByTimeAsync(20_000);
@@ -295,8 +295,8 @@ describe('before the plan', () => {
 
   it('a node that is listed only later is waited for, too', async () => {
     const [ryzen, intel, m1mac] = homelabNodes;
-    const unasked = { ...intel, facts: { ...intel.facts, version: loading } };
-    const listed = Promise.withResolvers<Choices>();
+    const unasked = { ...intel, facts: { ...intel.facts, version: loadingState } };
+    const listed = Promise.withResolvers<UpgradeChoices>();
     const { lines, list, answer } = start({ nodes: [ryzen], commandLine: () => listed.promise });
     await vi.advanceTimersByTimeAsync(aMoment);
     list([ryzen, unasked, m1mac]);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Method } from '../../../../source/domain/apply/change.ts';
-import { type ApplyCommandStatus, verdictOfApply } from '../../../../source/domain/run/kinds/apply.ts';
-import type { Before, Observation, StepEnd } from '../../../../source/domain/run/types.ts';
+import type { ApplyMethod } from '../../../../source/domain/apply/change.ts';
+import { type ApplyCommandStatus, assessApply } from '../../../../source/domain/run/kinds/apply.ts';
+import type { NodeBeforeStep, RunNodeObservation, TalosctlExit } from '../../../../source/domain/run/types.ts';
 import { beforeApply, bootedWith, has } from '../apply-lab.ts';
 import { exit, silent } from '../run-lab.ts';
 
-const unknown: StepEnd = { kind: 'unknown' };
+const unknown: TalosctlExit = { kind: 'unknown' };
 const applied: ApplyCommandStatus = { action: 'apply', end: exit(0), isTrialOver: false };
 const applying: ApplyCommandStatus = { ...applied, end: null };
 const refused: ApplyCommandStatus = { ...applied, end: exit(1) };
@@ -16,8 +16,8 @@ const notKept: ApplyCommandStatus = { ...kept, end: exit(1) };
 const rebooted: ApplyCommandStatus = { ...applied, action: 'reboot' };
 const notRebooted: ApplyCommandStatus = { ...rebooted, end: exit(1) };
 
-const verdict = (now: Observation, step: ApplyCommandStatus, before: Before) =>
-  verdictOfApply({ before, now, isMember: true, step });
+const verdict = (now: RunNodeObservation, step: ApplyCommandStatus, before: NodeBeforeStep) =>
+  assessApply({ before, now, isMember: true, step });
 
 describe('what a node has active and on its disk', () => {
   it.each([
@@ -57,7 +57,7 @@ describe('the health of a node', () => {
     ['a service is down', { ...has('new', 'new'), servicesDown: ['kubelet'] }, 'not well'],
     ['is cordoned by somebody', { ...has('new', 'new'), cordoned: true }, 'configured'],
   ] as const)('on trial: %s', (_, now, condition) => {
-    expect(verdict(now as Observation, kept, beforeApply('trial')).condition).toBe(condition);
+    expect(verdict(now as RunNodeObservation, kept, beforeApply('trial')).condition).toBe(condition);
   });
 
   it.each([
@@ -70,7 +70,7 @@ describe('the health of a node', () => {
   });
 
   it('is not as before if the drain has removed somebody’s cordon', () => {
-    const was = (method: Method) => ({ ...beforeApply(method), cordoned: true });
+    const was = (method: ApplyMethod) => ({ ...beforeApply(method), cordoned: true });
     expect(verdict(bootedWith('new', 'new'), rebooted, was('staged')).condition).toBe('not well');
     expect(verdict(has('new', 'new'), kept, was('trial')).condition).toBe('configured');
   });

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { hasRebooted } from '../../../../source/domain/run/health.ts';
 import {
   assessUpgrade,
-  type Expected,
+  type ExpectedSystem,
   type UpgradeCommandStatus,
 } from '../../../../source/domain/run/kinds/upgrade.ts';
-import type { Before, Condition, Observation } from '../../../../source/domain/run/types.ts';
+import type { NodeBeforeStep, NodeCondition, RunNodeObservation } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
-const expected: Expected = {
+const expected: ExpectedSystem = {
   version: newVersion,
   schematic: 'aaaa',
   extensions: ['amd-ucode'],
@@ -23,11 +23,11 @@ const killed = (installed: UpgradeCommandStatus['installed']): UpgradeCommandSta
 
 interface Row {
   readonly title: string;
-  readonly now: Observation;
-  readonly was?: Partial<Before>;
-  readonly wanted?: Partial<Expected>;
+  readonly now: RunNodeObservation;
+  readonly was?: Partial<NodeBeforeStep>;
+  readonly wanted?: Partial<ExpectedSystem>;
   readonly step?: UpgradeCommandStatus;
-  readonly condition: Condition;
+  readonly condition: NodeCondition;
   readonly isFinal: boolean;
   readonly reason?: string;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outdatedStatuses, storageProblem } from '../../../../source/domain/storage/obstacles.ts';
+import { findOutdatedStatuses, getStorageReadProblem } from '../../../../source/domain/storage/obstacles.ts';
 import {
   apiObject,
   type CephParts,
@@ -72,7 +72,7 @@ it.each<[string, CephParts]>([
   ['is disabled', { spec: { healthCheck: { daemonHealth: { status: { disabled: true } } } } }],
   ['Rook cannot get the status of rook-ceph/rook-ceph: timed out', { checks: { error: 'timed out' } }],
 ])('Ceph is unknown: %s', (words, parts) => {
-  expect(storageOf(cephCluster(parts)).map(storageProblem)).toEqual([expect.stringContaining(words)]);
+  expect(storageOf(cephCluster(parts)).map(getStorageReadProblem)).toEqual([expect.stringContaining(words)]);
   expect(stateOf(cephCluster(parts)).damages).toMatchObject([{ key: 'ceph/unknown', gravity: 'degraded' }]);
 });
 
@@ -127,8 +127,8 @@ describe('the age of a status', () => {
 
   it('must be refreshed by each cluster after a node was down', () => {
     const first = cephCluster();
-    const { marks } = outdatedStatuses(storageOf([...first, second(minutesAgo(1))]), new Map());
-    const { obstacles } = outdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
+    const { marks } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(1))]), new Map());
+    const { obstacles } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
     expect(obstacles.map(({ message }) => message)).toEqual([
       'waiting for Ceph rook-ceph/rook-ceph to refresh its status',
     ]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
-import type { MachineConfiguration, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
+import type { MachineConfigSummary, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
@@ -13,7 +13,7 @@ function check(node: Partial<NodeSurvey>, plan: Partial<NodePlan> = {}) {
     makeDraft(input, () => plan),
   );
 }
-const extraArguments: MachineConfiguration = {
+const extraArguments: MachineConfigSummary = {
   installImage: null,
   extraKernelArguments: ['net.ifnames=0', 'console=ttyS1'],
   clusterEndpoint: null,
@@ -125,7 +125,7 @@ it('warns for a board of Talos 1.6 that gets a given image of 1.7 or newer', () 
 });
 
 it('waits for the readings, and warns once where they fail', () => {
-  expect(check({ security: loading })).toMatchObject({
+  expect(check({ security: loadingState })).toMatchObject({
     status: 'reading',
     summary: 'reading the boot loader of ryzen',
   });
@@ -137,10 +137,10 @@ it('waits for the readings, and warns once where they fail', () => {
 });
 
 it('does not ask for what decides nothing', () => {
-  const unasked = { security: loading, configuration: loading } as const;
+  const unasked = { security: loadingState, configuration: loadingState } as const;
   expect(check(unasked, { from: 'v1.11.1', to: 'v1.11.6' }).status).toBe('passed');
-  expect(check({ kernelArguments: loading }).status).toBe('passed');
-  expect(check({ kernelArguments: loading }, { from: 'v1.6.8', to: 'v1.7.7' }).status).toBe('reading');
+  expect(check({ kernelArguments: loadingState }).status).toBe('passed');
+  expect(check({ kernelArguments: loadingState }, { from: 'v1.6.8', to: 'v1.7.7' }).status).toBe('reading');
 });
 
 it('warns that Talos 1.15 does not load the modules of IPVS, unless the node does', () => {

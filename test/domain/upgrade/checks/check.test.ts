@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest';
-import { finding } from '../../../../source/domain/preflight/finding.ts';
-import type { Override } from '../../../../source/domain/preflight/plan.ts';
-import { conclude } from '../../../../source/domain/upgrade/checks/check.ts';
+import { makeFinding } from '../../../../source/domain/preflight/finding.ts';
+import type { UpgradeOverride } from '../../../../source/domain/preflight/plan.ts';
+import { buildUpgradeCheck } from '../../../../source/domain/upgrade/checks/check.ts';
 import { makeInput } from './homelab.ts';
 
 const address = '192.168.1.101';
 
-function statusWith(canOverride: boolean, ...overrides: readonly Override[]) {
+function statusWith(canOverride: boolean, ...overrides: readonly UpgradeOverride[]) {
   const findings = [
-    finding('blocked', 'it may not be', 'leave it', { address, key: canOverride ? 'platform' : undefined }),
+    makeFinding('blocked', 'it may not be', 'leave it', { address, key: canOverride ? 'platform' : undefined }),
   ];
   const { choices } = makeInput();
   const input = makeInput({ choices: { ...choices, overrides } });
-  return conclude({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
+  return buildUpgradeCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
 }
 
 it('lets a refusal pass that was typed for this check and this node', () => {
@@ -26,17 +26,21 @@ it('lets the override of an older journal cover the whole check', () => {
 it('is skipped where there is nothing to look at, unless something was found, or is still being read', () => {
   const found = { id: 'space', title: 'Space', passed: 'room', isNeeded: false } as const;
   const input = makeInput();
-  expect(conclude({ ...found, findings: [] }, input)).toMatchObject({
+  expect(buildUpgradeCheck({ ...found, findings: [] }, input)).toMatchObject({
     status: 'skipped',
     summary: 'no node to upgrade',
   });
-  expect(conclude({ ...found, findings: [], skipped: 'nothing there' }, input).summary).toBe('nothing there');
-  expect(conclude({ ...found, findings: [finding('warning', 'full', null)] }, input).status).toBe('warning');
-  expect(conclude({ ...found, findings: [finding('blocked', 'full', null)] }, input).status).toBe('blocked');
-  expect(conclude({ ...found, findings: [], reading: 'it' }, input).status).toBe('reading');
+  expect(buildUpgradeCheck({ ...found, findings: [], skipped: 'nothing there' }, input).summary).toBe('nothing there');
+  expect(buildUpgradeCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input).status).toBe(
+    'warning',
+  );
+  expect(buildUpgradeCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input).status).toBe(
+    'blocked',
+  );
+  expect(buildUpgradeCheck({ ...found, findings: [], reading: 'it' }, input).status).toBe('reading');
 });
 
-it.each<[string, boolean, Override]>([
+it.each<[string, boolean, UpgradeOverride]>([
   ['for another check', true, { check: 'stages', address }],
   ['for another finding of the check', true, { check: 'images', address, key: 'extensions' }],
   ['for another node', true, { check: 'images', address: '192.168.1.102' }],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { clusterEndpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
 import { ok } from '../../../helpers/nodes.ts';
@@ -40,7 +40,7 @@ it('passes where that node is not upgraded', () => {
 });
 
 it('has nothing to look at where no node goes down, and does not wait for what it would look at', () => {
-  const input = makeInput({ survey: surveyWith({ configuration: loading }) });
+  const input = makeInput({ survey: surveyWith({ configuration: loadingState }) });
   const draft = makeDraft(input, () => ({ part: 'at target' }));
   expect(clusterEndpointCheck(input, draft)).toMatchObject({
     status: 'skipped',
@@ -58,11 +58,11 @@ it('warns for a name, which is not looked up', () => {
 it('is told by any node, and is being read until one has', () => {
   const one = {
     '192.168.1.101': {},
-    '192.168.1.102': { configuration: loading },
+    '192.168.1.102': { configuration: loadingState },
     '192.168.1.103': { configuration: failedWith('x') },
   };
   expect(check({ survey: surveyWith(one) }).status).toBe('passed');
-  expect(check({ survey: surveyWith({ configuration: loading }) }).status).toBe('reading');
+  expect(check({ survey: surveyWith({ configuration: loadingState }) }).status).toBe('reading');
 });
 
 it('warns where it cannot be read, or is not written', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import { cordonsCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
@@ -71,11 +71,11 @@ it('finds a cordon that only the Kubernetes API tells of', () => {
 });
 
 it('waits for the reading, and warns where it fails', () => {
-  const of = (kubernetes: typeof loading) => {
+  const of = (kubernetes: typeof loadingState) => {
     const input = makeInput({ nodes: [homelabNode('intel', { kubernetes })] });
     return said(cordonsCheck(input, makeDraft(input)));
   };
-  expect(of(loading)).toEqual(['reading']);
+  expect(of(loadingState)).toEqual(['reading']);
   expect(of(failedWith('no response'))).toEqual([
     'warning',
     'warning: could not check the cordon of intel: no response [192.168.1.102]',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../../../source/domain/preflight/survey.ts';
 import { drainCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
@@ -106,7 +106,7 @@ it('passes for a single node: there is nothing to drain to', () => {
 });
 
 it('has nothing to check without a node to upgrade', () => {
-  const input = makeInput({ survey: surveyWith({}, { kubernetes: loading }) });
+  const input = makeInput({ survey: surveyWith({}, { kubernetes: loadingState }) });
   expect(
     drainCheck(
       input,
@@ -116,13 +116,13 @@ it('has nothing to check without a node to upgrade', () => {
 });
 
 it('is being read until the API has answered, unless nothing can be read at all', () => {
-  expect(check({ kubernetes: loading })).toMatchObject({
+  expect(check({ kubernetes: loadingState })).toMatchObject({
     status: 'reading',
     summary: 'reading pods and disruption budgets',
   });
   expect(
     check(
-      { kubernetes: loading },
+      { kubernetes: loadingState },
       {},
       makeInput({ trouble: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } }),
     ).status,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { endpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
@@ -37,7 +37,7 @@ it('does not block while another endpoint has not told its role: it may be the w
     const { facts, announced, contact, ...rest } = homelabNode('intel');
     const intel = {
       ...rest,
-      facts: { ...facts, machineType: loading },
+      facts: { ...facts, machineType: loadingState },
       announced: { ...announced, role: null },
       contact: { ...contact, state: 'failing' as const, failures },
     };
@@ -96,7 +96,7 @@ it('warns for an address that no machine has', () => {
 });
 
 it('reads the machine configurations before it takes an address for a load balancer', () => {
-  const survey = surveyWith({ configuration: loading });
+  const survey = surveyWith({ configuration: loadingState });
   expect(check({ survey, ...through('10.0.0.9') })).toMatchObject({
     status: 'reading',
     summary: 'reading the virtual IPs in the machine configuration of ryzen, intel, m1mac',
@@ -108,15 +108,15 @@ it('reads the machine configurations before it takes an address for a load balan
 it('does not believe an announced address before the configurations were read: its holder announces a virtual IP', () => {
   const memberAddresses = [['192.168.1.101', '192.168.1.50'], ['192.168.1.102'], ['192.168.1.103']];
   const rest = { memberAddresses, ...through('192.168.1.50', '192.168.1.101') };
-  expect(check({ ...rest, survey: surveyWith({ configuration: loading }) }).status).toBe('blocked');
-  const workerOnly = (configuration: typeof loading) => {
+  expect(check({ ...rest, survey: surveyWith({ configuration: loadingState }) }).status).toBe('blocked');
+  const workerOnly = (configuration: typeof loadingState) => {
     const input = makeInput({ ...rest, survey: surveyWith({ configuration }), ...through('192.168.1.50') });
     return endpointCheck(
       input,
       makeDraft(input, ({ address }) => (address === '192.168.1.102' ? {} : { part: 'at target' })),
     );
   };
-  expect(workerOnly(loading).status).toBe('reading');
+  expect(workerOnly(loadingState).status).toBe('reading');
   expect(said(workerOnly(failedWith('not authorized', 'permission')))).toEqual([
     'warning',
     'warning: could not check the virtual IPs in the machine configuration of ryzen, intel, m1mac: not authorized',

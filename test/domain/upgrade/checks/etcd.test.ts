@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
-import { type Loaded, loading } from '../../../../source/domain/loaded.ts';
+import { type Loaded, loadingState } from '../../../../source/domain/loaded.ts';
 import type { EtcdStatus } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
@@ -104,7 +104,7 @@ describe('etcd', () => {
 
   it('reads while the list of members is read', () => {
     const nodes = controlPlanes(3);
-    expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loading) })).toMatchObject({
+    expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'reading',
       summary: 'reading etcd status and members',
     });
@@ -112,7 +112,7 @@ describe('etcd', () => {
 
   it('does not wait for a list that nobody is left to tell', () => {
     const nodes = workers(3);
-    expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loading) })).toMatchObject({
+    expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'blocked',
       summary: expect.stringMatching(/^the etcd status is unknown/),
     });
@@ -189,7 +189,7 @@ describe('etcd', () => {
   });
 
   it('reads while a member may still tell its status', () => {
-    const nodes = [...homelab, homelabNode('m1mac', { etcdStatus: loading })];
+    const nodes = [...homelab, homelabNode('m1mac', { etcdStatus: loadingState })];
     expect(etcdCheck({ nodes })).toMatchObject({
       status: 'reading',
       summary: 'reading etcd status and members',

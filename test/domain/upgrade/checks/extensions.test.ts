@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,
-  MachineConfiguration,
+  MachineConfigSummary,
   NodeSurvey,
 } from '../../../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
@@ -15,8 +15,8 @@ import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';
 import { makeChoices } from '../../../helpers/plans.ts';
 import { failedWith, imageWith, makeDraft, makeInput, readNode, surveyWith } from './homelab.ts';
 
-const configured = (more: Partial<MachineConfiguration>): Partial<NodeSurvey> => ({
-  configuration: ok({ ...(lastValue(readNode.configuration) as MachineConfiguration), ...more }),
+const configured = (more: Partial<MachineConfigSummary>): Partial<NodeSurvey> => ({
+  configuration: ok({ ...(getLastValue(readNode.configuration) as MachineConfigSummary), ...more }),
 });
 const kubernetes = (more: Partial<KubernetesReport>): Partial<ClusterSurvey> => ({
   kubernetes: ok({ nodes: [], evictable: {}, blocked: [], ...more }),
@@ -69,7 +69,7 @@ it('blocks the removal of what the storage needs, and while that is unknown', ()
   expect(removal(kubernetes({ drivers: ['csi.san.synology.com'] }))).toEqual(['blocked', 'iscsi-tools/storage']);
   expect(removal(kubernetes({ drivers: ['nfs.csi.k8s.io'] }))).toEqual(['passed']);
   expect(removal({ kubernetes: failedWith('refused') })).toEqual(['blocked', 'iscsi-tools/storage-unknown']);
-  expect(removal({ kubernetes: loading })).toEqual(['reading']);
+  expect(removal({ kubernetes: loadingState })).toEqual(['reading']);
 });
 
 it('blocks kernel arguments that GRUB would ignore', () => {

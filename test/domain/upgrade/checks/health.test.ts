@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthReport, HealthStep } from '../../../../source/domain/health/types.ts';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import { healthCheck } from '../../../../source/domain/upgrade/checks/health.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
@@ -100,7 +100,7 @@ describe('unknown is never passed', () => {
       expected: 'talosctl health has no result: exit 1',
     },
     {
-      health: loading,
+      health: loadingState,
       trouble: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } as const,
       expected: 'talosctl health has no result: talosctl is missing',
     },
@@ -115,7 +115,7 @@ describe('unknown is never passed', () => {
   });
 
   it('is being read before it has begun', () => {
-    const input = makeInput({ survey: surveyWith({}, { health: loading }) });
+    const input = makeInput({ survey: surveyWith({}, { health: loadingState }) });
     expect(healthCheck(input, makeDraft(input))).toMatchObject({
       status: 'reading',
       summary: 'reading talosctl health',

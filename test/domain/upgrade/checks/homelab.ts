@@ -1,10 +1,10 @@
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import type { FailureKind } from '../../../../source/domain/failure.ts';
 import type { Loaded } from '../../../../source/domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../../../source/domain/node.ts';
+import { getNodeRole, type NodeRecord } from '../../../../source/domain/node.ts';
 import type { Check, ImageChoice, NodePlan, PlanInput } from '../../../../source/domain/preflight/plan.ts';
-import type { ClusterSurvey, NodeSurvey, Survey } from '../../../../source/domain/preflight/survey.ts';
-import type { Draft } from '../../../../source/domain/upgrade/checks/check.ts';
+import type { ClusterSurvey, NodeSurvey, PlanSurvey } from '../../../../source/domain/preflight/survey.ts';
+import type { UpgradePlanDraft } from '../../../../source/domain/upgrade/checks/check.ts';
 import { homelabMembers, homelabNode, makeNode, ok, readAt, schematic } from '../../../helpers/nodes.ts';
 import { image, keptImage, makeChoices } from '../../../helpers/plans.ts';
 
@@ -75,8 +75,8 @@ export function makeInput(rest: Partial<PlanInput> = {}): PlanInput {
 export function surveyWith(
   node: Partial<NodeSurvey> | Readonly<Record<string, Partial<NodeSurvey>>> = {},
   cluster: Partial<ClusterSurvey> = {},
-  pulls: Survey['pulls'] = {},
-): Survey {
+  pulls: PlanSurvey['pulls'] = {},
+): PlanSurvey {
   const isByAddress = Object.keys(node).some((key) => key.includes('.'));
   const own = (address: string) => (isByAddress ? (node as Record<string, Partial<NodeSurvey>>)[address] : node);
   const nodes = Object.fromEntries(addresses.map((address) => [address, { ...readNode, ...own(address) }]));
@@ -95,7 +95,7 @@ export function planOf(node: NodeRecord, rest: Partial<NodePlan> = {}): NodePlan
   return {
     address,
     name,
-    role: roleOfNode(node),
+    role: getNodeRole(node),
     part: 'upgrade',
     from,
     to: 'v1.13.9',
@@ -114,7 +114,10 @@ export function commandWith(...flags: readonly string[]): NodePlan['command'] {
 }
 
 /** All nodes are upgraded. @param rest - what differs in their plans, on all or by name. */
-export function makeDraft({ nodes }: PlanInput, rest: (node: NodeRecord) => Partial<NodePlan> = () => ({})): Draft {
+export function makeDraft(
+  { nodes }: PlanInput,
+  rest: (node: NodeRecord) => Partial<NodePlan> = () => ({}),
+): UpgradePlanDraft {
   const step = { kind: 'talos', from: 'v1.13.1', to: 'v1.13.9', why: 'target', etcd: null } as const;
   return {
     path: { steps: [step], problems: [] },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
-import type { Pull } from '../../../../source/domain/preflight/survey.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
+import type { ImagePullState } from '../../../../source/domain/preflight/survey.ts';
 import { imagePulledCheck } from '../../../../source/domain/upgrade/checks/images.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { image } from '../../../helpers/plans.ts';
@@ -8,7 +8,7 @@ import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from '.
 
 function check(
   node: Parameters<typeof surveyWith>[0],
-  pulls: Readonly<Record<string, { readonly image: string; readonly pull: Pull }>> = {},
+  pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>> = {},
 ) {
   const input = makeInput({ survey: surveyWith(node, {}, pulls) });
   return imagePulledCheck(input, makeDraft(input));
@@ -50,7 +50,7 @@ it('is being read while it is pulled, and while images are listed', () => {
     status: 'reading',
     summary: 'reading the image: pulling it on intel',
   });
-  expect(check({ systemImages: loading })).toMatchObject({
+  expect(check({ systemImages: loadingState })).toMatchObject({
     status: 'reading',
     summary: 'reading the images of ryzen, intel, m1mac',
   });
@@ -66,7 +66,7 @@ it('warns where the images cannot be listed', () => {
 const imageless = imageWith({ image: null, how: 'none' });
 
 it('leaves out nodes without an image', () => {
-  const input = makeInput({ survey: surveyWith({ systemImages: loading }) });
+  const input = makeInput({ survey: surveyWith({ systemImages: loadingState }) });
   const draft = makeDraft(input, () => ({ image: imageless }));
   expect(imagePulledCheck(input, draft)).toMatchObject({
     status: 'skipped',
@@ -75,7 +75,7 @@ it('leaves out nodes without an image', () => {
 });
 
 it('is being read while images are still being worked out', () => {
-  const input = makeInput({ survey: surveyWith({ '192.168.1.102': { security: loading } }) });
+  const input = makeInput({ survey: surveyWith({ '192.168.1.102': { security: loadingState } }) });
   const draft = makeDraft(input, ({ address }) => (address === '192.168.1.102' ? { image: imageless } : {}));
   expect(imagePulledCheck(input, draft)).toMatchObject({
     status: 'reading',
@@ -87,7 +87,7 @@ it('does not wait for the image of a node that is silent', () => {
   const silent = homelabNode('intel', {}, { contact: failingContact(2) });
   const input = makeInput({
     nodes: [homelabNode('ryzen'), silent],
-    survey: surveyWith({ '192.168.1.102': { security: loading } }),
+    survey: surveyWith({ '192.168.1.102': { security: loadingState } }),
   });
   const draft = makeDraft(input, (node) => (node === silent ? { image: imageless } : {}));
   expect(imagePulledCheck(input, draft)).toMatchObject({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { ImageChoice, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { imagesCheck } from '../../../../source/domain/upgrade/checks/images.ts';
 import { failingContact, homelabNode } from '../../../helpers/nodes.ts';
@@ -109,7 +109,7 @@ it('blocks where no image can be named', () => {
 });
 
 it('is being read while something that the image follows from is, without a refusal', () => {
-  const survey = surveyWith({ '192.168.1.102': { security: loading } });
+  const survey = surveyWith({ '192.168.1.102': { security: loadingState } });
   const refusals = [{ reason: 'secure boot is not known', remedy: 'wait', canOverride: false }];
   expect(check({ image: null, refusals }, { survey })).toMatchObject({
     status: 'reading',
@@ -119,7 +119,7 @@ it('is being read while something that the image follows from is, without a refu
 });
 
 it('does not wait for a node that is silent', () => {
-  const intel = homelabNode('intel', { extensions: loading }, { contact: failingContact(2) });
+  const intel = homelabNode('intel', { extensions: loadingState }, { contact: failingContact(2) });
   const result = check({ image: null }, { nodes: [homelabNode('ryzen'), intel] });
   expect(result.status).toBe('warning');
   expect(result.summary).toContain('could not check the data that determines the image of intel');

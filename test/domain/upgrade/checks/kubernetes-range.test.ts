@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact } from '../../../helpers/nodes.ts';
@@ -56,7 +56,7 @@ describe('kubernetes-range', () => {
   });
 
   it('reads while one is read', () => {
-    const nodes = [...controlPlanes(3), ...workers(1, { kubernetesVersion: loading })];
+    const nodes = [...controlPlanes(3), ...workers(1, { kubernetesVersion: loadingState })];
     expect(rangeCheck({ nodes }).status).toBe('reading');
   });
 

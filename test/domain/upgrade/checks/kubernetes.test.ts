@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
 import { kubernetesCheck } from '../../../../source/domain/upgrade/checks/kubernetes.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
@@ -19,7 +19,7 @@ const report = (...nodes: readonly (readonly [name: string, ready: boolean])[]) 
 
 /** Kubernetes lists the same nodes, all Ready. */
 const check = (...nodes: readonly NodeRecord[]) => {
-  const names = nodes.map((node) => [lastValue(node.facts.hostname) ?? '', true] as const);
+  const names = nodes.map((node) => [getLastValue(node.facts.hostname) ?? '', true] as const);
   const input = makeInput({ nodes, survey: report(...names) });
   return kubernetesCheck(input, makeDraft(input));
 };
@@ -70,11 +70,11 @@ it('does not rely on what a silent node told before', () => {
 });
 
 it('is being read, but not for ever: a node that never answers is a warning', () => {
-  expect(check(homelabNode('intel', { kubernetes: loading }))).toMatchObject({
+  expect(check(homelabNode('intel', { kubernetes: loadingState }))).toMatchObject({
     status: 'reading',
     summary: 'reading the Kubernetes state of intel',
   });
-  const silent = homelabNode('intel', { kubernetes: loading }, { contact: failingContact(2) });
+  const silent = homelabNode('intel', { kubernetes: loadingState }, { contact: failingContact(2) });
   expect(said(check(silent))).toEqual([
     'warning',
     'warning: could not check the Kubernetes state of intel: not responding [192.168.1.102]',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
-import { unasked } from '../../../../source/domain/node.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
+import { initialContact } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, ok, readAt } from '../../../helpers/nodes.ts';
@@ -9,7 +9,7 @@ import { checkOf, controlPlanes, type InputOptions, makeInput } from '../../../h
 const nodesCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'nodes');
 
 const others = [homelabNode('ryzen'), homelabNode('intel')];
-const worker = { machineType: 'worker', hostname: 'w', etcdMemberId: null, etcdStatus: loading } as const;
+const worker = { machineType: 'worker', hostname: 'w', etcdMemberId: null, etcdStatus: loadingState } as const;
 const garbled = { talosVersion: 'latest', architecture: 'amd64', platform: 'metal' };
 
 describe('nodes', () => {
@@ -60,8 +60,8 @@ describe('nodes', () => {
   });
 
   it.each([
-    ['was not asked yet', unasked],
-    ['keeps us waiting', { ...unasked, state: 'waiting', since: readAt }],
+    ['was not asked yet', initialContact],
+    ['keeps us waiting', { ...initialContact, state: 'waiting', since: readAt }],
     ['failed once', failingContact(1)],
   ] as const)('reads while one %s', (_, contact) => {
     const nodes = [...others, homelabNode('m1mac', {}, { contact })];
@@ -69,7 +69,7 @@ describe('nodes', () => {
   });
 
   it('tells how many are read where there are many', () => {
-    const nodes = controlPlanes(5).map((node) => ({ ...node, contact: unasked }));
+    const nodes = controlPlanes(5).map((node) => ({ ...node, contact: initialContact }));
     expect(nodesCheck({ nodes }).summary).toBe('reading 5 nodes');
   });
 
@@ -84,7 +84,7 @@ describe('nodes', () => {
   });
 
   it('reads while a version is read', () => {
-    const nodes = [...others, homelabNode('m1mac', { version: loading })];
+    const nodes = [...others, homelabNode('m1mac', { version: loadingState })];
     expect(nodesCheck({ nodes }).status).toBe('reading');
   });
 
@@ -95,7 +95,7 @@ describe('nodes', () => {
       status: 'blocked',
       summary: 'unknown whether ryzen is a control plane: not authorized',
     });
-    const nodes = [...others, makeNode('10.0.2.1', { machineType: loading, identity: 'x' })];
+    const nodes = [...others, makeNode('10.0.2.1', { machineType: loadingState, identity: 'x' })];
     expect(nodesCheck({ nodes }).status).toBe('reading');
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, type FactOverrides, homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
@@ -96,6 +96,6 @@ describe('other-upgrade', () => {
 
   it('never passes without the stage', () => {
     expect(otherCheck({ machineStatus: denied }).status).toBe('warning');
-    expect(otherCheck({ machineStatus: loading }).status).toBe('reading');
+    expect(otherCheck({ machineStatus: loadingState }).status).toBe('reading');
   });
 });

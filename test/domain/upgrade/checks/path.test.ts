@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { homelabNode } from '../../../helpers/nodes.ts';
@@ -43,7 +43,7 @@ describe('path', () => {
   });
 
   it('says nothing of a path of which the beginning is still read', () => {
-    const nodes = [homelabNode('ryzen', { version: loading }), homelabNode('intel')];
+    const nodes = [homelabNode('ryzen', { version: loadingState }), homelabNode('intel')];
     const check = pathCheck({ nodes, choices: to('v1.13.1') });
     expect(check).toMatchObject({ status: 'reading', summary: 'reading the version of ryzen', findings: [] });
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
-import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, member, ok } from '../../../helpers/nodes.ts';
@@ -80,7 +80,7 @@ describe('quorum', () => {
 
   it('reads while the list of members is read', () => {
     const nodes = controlPlanes(3);
-    expect(quorumCheck({ nodes, etcd: summarizeEtcd(nodes, loading) })).toMatchObject({
+    expect(quorumCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'reading',
       findings: [],
     });
@@ -116,7 +116,7 @@ describe('quorum', () => {
     fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 7 }), (faults) => {
         const nodes = controlPlanes(faults.length).map((node, index) => {
-          const status = lastValue(node.facts.etcdStatus);
+          const status = getLastValue(node.facts.etcdStatus);
           if (faults[index] === 'lost') return { ...node, contact: failingContact(4) };
           if (faults[index] === 'none' || status === null) return node;
           return { ...node, facts: { ...node.facts, etcdStatus: ok({ ...status, learner: true }) } };
@@ -170,7 +170,7 @@ describe('quorum', () => {
 
   it.each([
     ['cannot be told', { etcdStatus: denied }, 'blocked'],
-    ['is still read', { etcdStatus: loading }, 'reading'],
+    ['is still read', { etcdStatus: loadingState }, 'reading'],
   ] as const)('never passes where it %s', (_, facts, status) => {
     expect(quorumCheck({ nodes: controlPlanes(3, facts) }).status).toBe(status);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
-import type { BootVolume, NodeSurvey, OwnVolume } from '../../../../source/domain/preflight/survey.ts';
+import type { BootVolume, DedicatedVolumeName, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import { spaceCheck } from '../../../../source/domain/upgrade/checks/space.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
@@ -44,9 +44,9 @@ describe('EPHEMERAL', () => {
 
   it('counts the volumes of their own that Talos 1.14 may have', () => {
     const large = { availableBytes: 50 * GB, totalBytes: 100 * GB };
-    const withVolumes = (own: Partial<Record<OwnVolume, number>>, ephemeral = large) => {
+    const withVolumes = (own: Partial<Record<DedicatedVolumeName, number>>, ephemeral = large) => {
       const volumes = Object.entries(own).map(([name, free]) => ({
-        name: name as OwnVolume,
+        name: name as DedicatedVolumeName,
         availableBytes: free,
         totalBytes: 10 * GB,
       }));
@@ -139,8 +139,8 @@ describe('the boot volume', () => {
 });
 
 it('waits for both readings, and warns where they fail', () => {
-  expect(check({ ephemeral: loading }).summary).toBe('reading the free space of ryzen');
-  expect(check({ bootVolumes: loading }).summary).toBe('reading the boot volume of ryzen');
+  expect(check({ ephemeral: loadingState }).summary).toBe('reading the free space of ryzen');
+  expect(check({ bootVolumes: loadingState }).summary).toBe('reading the boot volume of ryzen');
   expect(said(check({ ephemeral: failedWith('a'), bootVolumes: failedWith('b') }))).toEqual([
     'warning',
     'warning: could not check the free space of ryzen: a [192.168.1.101]',

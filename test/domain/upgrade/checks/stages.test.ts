@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
-import type { MachineStatus, Service } from '../../../../source/domain/node.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
+import type { MachineStatus, TalosService } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, type FactOverrides, failingContact, homelabNode, makeNode, readAt } from '../../../helpers/nodes.ts';
@@ -20,7 +20,7 @@ const status = (rest: Partial<MachineStatus>): MachineStatus => ({
   ...rest,
 });
 
-const service = (id: string, rest: Partial<Service> = {}): Service => ({
+const service = (id: string, rest: Partial<TalosService> = {}): TalosService => ({
   id,
   state: 'Running',
   health: 'OK',
@@ -144,7 +144,7 @@ describe('stages', () => {
       status: 'warning',
       summary: `could not check ${what} of m1mac: not authorized`,
     });
-    expect(stagesCheck({ [fact]: loading })).toMatchObject({
+    expect(stagesCheck({ [fact]: loadingState })).toMatchObject({
       status: 'reading',
       summary: `reading ${what} of m1mac`,
     });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loading } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
@@ -47,7 +47,7 @@ describe('talosctl', () => {
   });
 
   it('reads while its version is read', () => {
-    const program = { path: '/usr/bin/talosctl', minor: null, version: loading };
+    const program = { path: '/usr/bin/talosctl', minor: null, version: loadingState };
     expect(talosctlCheck([program])).toMatchObject({
       status: 'reading',
       summary: 'reading the version of /usr/bin/talosctl',

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lastValue } from '../../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../../source/domain/loaded.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import { update } from '../../../../source/state/store.ts';
 import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
@@ -42,7 +42,7 @@ describe('the other etcd members', () => {
     const lab = await startHandsLab();
     const run = lab.begin();
     update(lab.store, (state) => {
-      const own = (lastValue(state.etcdMembers) ?? []).filter(({ hostname }) => hostname === 'intel');
+      const own = (getLastValue(state.etcdMembers) ?? []).filter(({ hostname }) => hostname === 'intel');
       return { ...state, etcdMembers: ok(own) };
     });
     const answer = await passUntil(lab.handlers.checkQuorum(run, nodeNamed(run, 'intel'), never));

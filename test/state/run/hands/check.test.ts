@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Failure } from '../../../../source/domain/failure.ts';
 import { withError } from '../../../../source/domain/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
-import type { Action, RunState, RunTask } from '../../../../source/domain/run/types.ts';
+import type { RunAction, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { update } from '../../../../source/state/store.ts';
 import type { CallResult } from '../../../../source/talosctl/runner.ts';
@@ -27,7 +27,7 @@ async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsL
   return { lab, state };
 }
 
-const check = (lab: HandsLab, state: RunState, action: Action = 'upgrade', signal = never) =>
+const check = (lab: HandsLab, state: RunState, action: RunAction = 'upgrade', signal = never) =>
   passUntil(lab.handlers.check(state, nodeNamed(state, 'intel'), action, lab.notify, signal));
 
 /** What went to the cluster since, by its first words. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { update } from '../../../../source/state/store.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
@@ -97,7 +97,7 @@ describe('one look', () => {
         : undefined;
     const seen = await observe(lab, state);
     expect(seen).toMatchObject({ cordoned: true, kubernetesReady: false });
-    expect(lastValue(lab.node(intel).facts.kubernetes)).toMatchObject({ cordoned: true, ready: false });
+    expect(getLastValue(lab.node(intel).facts.kubernetes)).toMatchObject({ cordoned: true, ready: false });
   });
 });
 
@@ -199,7 +199,7 @@ describe('the member of a machine that was wiped', () => {
         begun.plan.nodes[index]?.address === intel ? { ...own, before: { ...beforeTry, memberId } } : own,
       ),
     };
-    const unheard = makeNode(intel, { etcdMemberId: loading, etcdStatus: loading, hostname: loading });
+    const unheard = makeNode(intel, { etcdMemberId: loadingState, etcdStatus: loadingState, hostname: loadingState });
     update(lab.store, (now) => ({
       ...now,
       nodes: { ...now.nodes, byId: { ...now.nodes.byId, [intel]: unheard } },

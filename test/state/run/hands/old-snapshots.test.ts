@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RunSnapshot } from '../../../../source/domain/run/types.ts';
-import { singleName } from '../../../../source/domain/snapshot-names.ts';
+import { buildOneOffFileName } from '../../../../source/domain/snapshot-names.ts';
 import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { removeOldSnapshots } from '../../../../source/state/run/hands/old-snapshots.ts';
 
@@ -15,7 +15,11 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Named as by an earlier version: the journal proves the cluster, not the name. */
 function saved(day: number, revision = day, below = ''): RunSnapshot {
-  const file = path.join(folder, below, singleName({ name: 'homelab-apply', key: null }, Date.UTC(2026, 11, day)));
+  const file = path.join(
+    folder,
+    below,
+    buildOneOffFileName({ name: 'homelab-apply', key: null }, Date.UTC(2026, 11, day)),
+  );
   const content = buildSnapshotFile({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, content);

@@ -1,7 +1,7 @@
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { NodeState, RunState } from '../../../../source/domain/run/types.ts';
+import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { createZipArchive } from '../../../../source/simulator/checksums.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../../../source/state/run/hands.ts';
@@ -102,7 +102,7 @@ it('the configuration is compared on the machine that the command goes to, where
   const state = lab.begin();
   const configuration = { method: 'trial', from: 'old', to: 'new' } as const;
   const command = { program: 'talosctl', command: ['apply-config'], endpoint: intel, node: '192.168.1.202' };
-  const prior = { step: null, node: state.nodes[0] as NodeState };
+  const prior = { step: null, node: state.nodes[0] as RunNodeState };
   const run: RunState = {
     ...state,
     nodes: state.nodes.map((own) => ({ ...own, before: { ...beforeTry, configuration } })),

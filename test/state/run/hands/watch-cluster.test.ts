@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
-import { begin } from '../../../../source/domain/run/machine.ts';
-import type { Phase, RunState, RunTask } from '../../../../source/domain/run/types.ts';
+import { initRunState } from '../../../../source/domain/run/machine.ts';
+import type { RunPhase, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { watchCluster } from '../../../../source/state/run/hands/watch-cluster.ts';
 import { createClusterStore, update } from '../../../../source/state/store.ts';
 import { before, nodesOfLab, runPlan, unchanged } from '../../../domain/run/run-lab.ts';
@@ -27,7 +27,7 @@ const booted = (bootMarker: string): FactOverrides => ({
 });
 
 /** A run of intel, then m1mac, and what the watch says of it. */
-function startWatch(phase: Phase = 'checking', task: RunTask = { kind: 'upgrade' }) {
+function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgrade' }) {
   const [first, second] = nodesOfLab;
   if (!first || !second) throw new Error('no nodes');
   const plan = runPlan({
@@ -37,7 +37,7 @@ function startWatch(phase: Phase = 'checking', task: RunTask = { kind: 'upgrade'
       { ...second, name: 'm1mac', address: addressOf('m1mac') },
     ],
   });
-  let state: RunState = { ...begin(plan).state, phase };
+  let state: RunState = { ...initRunState(plan).state, phase };
   let nodes: Record<Name, NodeRecord> = {
     ryzen: homelabNode('ryzen'),
     intel: homelabNode('intel'),
@@ -53,7 +53,7 @@ function startWatch(phase: Phase = 'checking', task: RunTask = { kind: 'upgrade'
   return {
     told: reported,
     stop,
-    go(next: Phase, at = state.at) {
+    go(next: RunPhase, at = state.at) {
       state = { ...state, phase: next, at };
     },
     /** The user is asked whether it keeps its new configuration. */
